@@ -46,6 +46,10 @@ CASES = [
     ("[handover-interrupted]",
      PROBED + REMOTE + "primitive db; db@far start; far@a migrate_to to=b; far@b probe",
      "stonith far"),
+    ("[guest-unmet-in-maintenance]",
+     "primitive vm remote-node=guest; attr a maintenance=true; vm@a probe=0; vm@b probe; guest@a@b probe; "
+     "primitive db; db@a@b probe",
+     "no start guest a; start db b"),
     ("[removed-replica-killed]",
      PROBED + REMOTE + "far@a start; bundle box; primitive db in box; box-docker-1@far start; box-1@a start; "
      "history box-1 a container=box-docker-1 class=ocf provider=pacemaker type=remote; db@box-1 start",
@@ -232,6 +236,12 @@ CLOSED = [
     ("[migration-cycle] a clone",
      PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
+     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b",
+     "stop vm a < stop db b; start db b < start vm b; no migrate_to vm a"),
+    ("[migration-cycle] a clone with notifications",
+     PROBED + "primitive ip; ip@a start; clone cl notify=true; primitive db in cl; db@a@b start; "
+     "attr a standby=on; primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; "
+     "rsc_order first=cl then=vm",
      "no stop db b; no migrate_to vm a; no stop vm a; no start ip b",
      "stop vm a < stop db b; start db b < start vm b; no migrate_to vm a"),
     ("[migration-cycle] a failed instance",

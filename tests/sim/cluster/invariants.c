@@ -40,6 +40,35 @@ static struct host *runs_on(struct world *c, const char *name, const struct host
     return NULL;
 }
 
+/* The guest has outlasted the status, and nobody connects to it while its host is in maintenance. */
+static bool is_unmet_guest_in_maintenance(struct host *h, struct host *guest)
+{
+    struct world *c = h->cluster;
+    const xmlNode *cib = based_cib(host_is_remote(h) && remote_router(h) != NULL ? remote_router(h) : h);
+
+    if (cib == NULL || !host_is_guest(guest) || guest_carrier(guest) == NULL ||
+        c->status_lost_at <= guest->powered_at || remote_router(guest) != NULL) {
+        return false;
+    }
+    g_autofree char *query = g_strdup_printf(
+        "/cib[not(status/node_state[@uname='%s']/lrm)]//node[@uname='%s']//nvpair[@name='maintenance']"
+        "[@value='true']",
+        guest->name, guest_carrier(guest)->name);
+    xpath_result_t *found = xpath_eval((xmlNode *)cib, query, NULL);
+    bool is_so = xpath_count(found) > 0;
+
+    xpath_free(found);
+    return is_so;
+}
+
+static const struct known_fault *cause_of_copy(struct host *h, struct host *other, const struct service *copy)
+{
+    if (copy->was_overlooked) {
+        return KNOWN("former-values");
+    }
+    return is_unmet_guest_in_maintenance(h, other) ? KNOWN("guest-unmet-in-maintenance") : NULL;
+}
+
 static void check_exclusive(struct host *h, const struct service *service)
 {
     struct world *c = h->cluster;
@@ -49,9 +78,8 @@ static void check_exclusive(struct host *h, const struct service *service)
         const struct service *copy = service_find(other, service->name);
 
         if (other != h && other->power && service_active(copy)) {
-            fail_unless_known(c, copy->was_overlooked ? KNOWN("former-values") : NULL, h,
-                              "%s starts while it is %s on %s", service->name,
-                              service_state_name(copy->state), other->name);
+            fail_unless_known(c, cause_of_copy(h, other, copy), h, "%s starts while it is %s on %s",
+                              service->name, service_state_name(copy->state), other->name);
         }
     }
 }

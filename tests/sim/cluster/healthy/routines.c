@@ -76,6 +76,13 @@ static void maintain_resource(struct healthy *m)
     set_meta(m, u, name, is_unmanaged ? "true" : "false");
 }
 
+static bool has_disabled_connection(struct healthy *m, const struct host *h)
+{
+    const struct unit *connection = unit_of_kind(m, CONNECTION);
+
+    return connection != NULL && connection->is_disabled && remote_router(host_find(m->c, REMOTE_NAME)) == h;
+}
+
 static bool is_last_host_of_connection(struct healthy *m, const struct host *h)
 {
     const struct unit *connection = unit_of_kind(m, CONNECTION);
@@ -121,7 +128,10 @@ static void maintain_cluster(struct healthy *m)
         if (chance(m, 25)) {
             stacks_restart_all(m);
         } else {
-            stack_restart(m, some_worker(m));
+            struct host *h = some_worker(m);
+
+            m->left_connection |= has_disabled_connection(m, h);
+            stack_restart(m, h);
         }
         await_idle(m);
         if (chance(m, 50)) {

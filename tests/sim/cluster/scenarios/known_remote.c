@@ -48,10 +48,40 @@ static bool unprobed_replica_loses_connection(struct world *c)
     return true;
 }
 
+static const struct plan with_guest = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
+
+/* The other nodes fail while Pacemaker is down on the guest's host, so no node keeps the claims. */
+static bool status_is_lost_in_maintenance(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    expect_fault(KNOWN("guest-unmet-in-maintenance"));
+    admin_prefer(dc_of(c), "single1", GUEST_NAME, "100");
+    seconds(c, 60);
+    struct host *host = guest_carrier(guest);
+
+    admin_node_attribute(dc_of(c), host->name, "maintenance", "true");
+    seconds(c, 20);
+    host_stop_stack(host);
+    seconds(c, 30);
+    for (struct host *other = c->host; other < c->host + c->n; other++) {
+        if (other != host) {
+            host_power_off(other, "power fails");
+            host_power_on(other, 5 * SIM_SECOND);
+        }
+    }
+    host_start_stack(host);
+    seconds(c, 120);
+    return true;
+}
+
 const struct scenario known_remote_scenarios[] = {
     {"known/disabled-remote-at-start", 1, 3, &with_remote, starts_with_a_disabled_remote,
      "a remote node whose connection is disabled is fenced when the cluster starts"},
     {"known/claim-restarts-replica", 1, 3, &bundle_and_remote, unprobed_replica_loses_connection,
      "a container on a remote node is restarted for a claim when its connection's host is lost"},
+    {"known/guest-unmet-in-maintenance", 1, 3, &with_guest, status_is_lost_in_maintenance,
+     "a guest's service starts elsewhere when all nodes lose the status while its host is in maintenance"},
     {0},
 };
