@@ -74,6 +74,7 @@ static bool flag(struct reading *r, const char *name)
 static void read_operation(struct reading *r, struct event *event)
 {
     event->took_ms = number(r, "took");
+    event->noticing = number(r, "unnoticed");
     event->remote = flag(r, "remote");
     event->operation = (struct operation_event){
         .task = text(r, "task"),
@@ -140,7 +141,7 @@ static void read_circumstances(struct reading *r, struct event *event)
 static void read_loss(struct reading *r, struct event *event)
 {
     read_circumstances(r, event);
-    event->loss.noticing = number(r, "unnoticed");
+    event->noticing = number(r, "unnoticed");
     event->loss.asked = number(r, "asked");
     event->loss.locks = flag(r, "locks");
     event->loss.given_up = flag(r, "given-up");

@@ -70,17 +70,16 @@ struct on_fail_event {
 };
 
 struct loss_event {
-    long long asked;    /* for a fencing of the node that was under way */
-    long long noticing; /* the seconds in which corosync misses a node */
-    bool offline;       /* its fencing came first */
-    bool returned;      /* that fencing was of an earlier loss */
-    bool given_up;      /* a fencing may have come first */
-    bool locks;         /* the node ran DLM */
-    bool written_off;   /* the CIB had it as a member until it had it as safely down */
-    bool watched;       /* of a note: its reader had the loss too */
-    bool is_certain;    /* order.c: it follows a fencing that has succeeded */
-    bool being_fenced;  /* EVENT_JOINED */
-    GPtrArray *held;    /* an EVENT_HOLDS for each of its resources */
+    long long asked;   /* for a fencing of the node that was under way */
+    bool offline;      /* its fencing came first */
+    bool returned;     /* that fencing was of an earlier loss */
+    bool given_up;     /* a fencing may have come first */
+    bool locks;        /* the node ran DLM */
+    bool written_off;  /* the CIB had it as a member until it had it as safely down */
+    bool watched;      /* of a note: its reader had the loss too */
+    bool is_certain;   /* order.c: it follows a fencing that has succeeded */
+    bool being_fenced; /* EVENT_JOINED */
+    GPtrArray *held;   /* an EVENT_HOLDS for each of its resources */
 };
 
 struct fencing_event {
@@ -105,6 +104,11 @@ struct change_event {
     bool several;
 };
 
+static inline const char *part_text(const struct change_event *change, unsigned i)
+{
+    return g_array_index(change->parts, struct change_part_event, i).text;
+}
+
 enum gap_scope { GAP_OF_ALL, GAP_OF_NODE, GAP_OF_CHANGES, GAP_OF_CLUSTER };
 
 struct gap_event {
@@ -124,6 +128,7 @@ struct event {
     enum event_kind kind;
     const char *node, *resource;
     long long at, took_ms;
+    long long noticing; /* the seconds in which corosync misses a node, or a monitor a service */
     const char *witness;
     long long tick;
     long long ahead; /* seconds of the tick over the witness's clock */

@@ -58,7 +58,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->texts = g_string_chunk_new(4096);
     list->events = g_ptr_array_new_with_free_func(event_free);
     list->changes = g_ptr_array_new();
-    list->gaps = g_ptr_array_new();
+    list->gaps = g_ptr_array_new_with_free_func(g_free);
     list->clusters = g_ptr_array_new();
     list->entries = g_ptr_array_new_with_free_func(entry_free);
     list->time_text = time_text;
@@ -181,6 +181,11 @@ struct trouble *entry_add(struct entry *e, const struct trouble *trouble)
 struct trouble *entry_add_event(struct entry *e, enum trouble_kind kind, const struct event *event)
 {
     return entry_add(e, &(struct trouble){kind, event->at, event->node, event->resource, .event = event});
+}
+
+void list_add_gap(incident_list_t *list, const struct event *gap)
+{
+    g_ptr_array_add(list->gaps, g_memdup2(gap, sizeof(*gap)));
 }
 
 bool list_meets_gap(const incident_list_t *list, long long at, long long end)
@@ -373,7 +378,7 @@ static void add_event(incident_list_t *list, struct event *event)
     case EVENT_DELETED: list_apply_deletion(list, event); break;
     case EVENT_BREAK: break;
     case EVENT_CHANGE: g_ptr_array_add(list->changes, event); break;
-    case EVENT_GAP: g_ptr_array_add(list->gaps, event); break;
+    case EVENT_GAP: list_add_gap(list, event); break;
     case EVENT_CLUSTER: g_ptr_array_add(list->clusters, event); break;
     case EVENT_FACT: list_add_fact(list, event); break;
     case EVENT_DOWN:
@@ -410,6 +415,7 @@ void incident_list_finish(incident_list_t *list)
         }
         if (event->witness != NULL && event->kind != EVENT_FACT) {
             list_node(list, event->witness)->last = event;
+            list_node(list, event->witness)->told = NULL;
         }
     }
     list_finish_outages(list);
@@ -476,13 +482,8 @@ long long incident_list_cluster_begin(const incident_list_t *list)
 
 void incident_list_begin_at(incident_list_t *list, long long begin)
 {
-    if (begin <= list->begin) {
-        return;
+    if (begin > list->begin) {
+        list_add_gap(list, &(struct event){EVENT_GAP, .at = begin, .gap = {begin, .scope = GAP_OF_CLUSTER}});
+        list->begin = begin;
     }
-    struct event *gap = g_new(struct event, 1);
-
-    *gap = (struct event){.kind = EVENT_GAP, .at = begin, .gap = {.end = begin, .scope = GAP_OF_CLUSTER}};
-    g_ptr_array_add(list->events, gap);
-    g_ptr_array_add(list->gaps, gap);
-    list->begin = begin;
 }

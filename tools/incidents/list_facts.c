@@ -183,7 +183,8 @@ static void add_kept(incident_list_t *list, struct entry *e, struct fact_state *
 }
 
 /* How the witness of the loss saw the node leave its ring. If the fencing came first, that is no cause. */
-static void add_seen(struct entry *e, const struct fact_state *facts, const struct event *loss)
+static void add_seen(struct entry *e, const struct fact_state *facts, const struct event *loss,
+                     struct trouble *line)
 {
     long long asked = loss->loss.offline ? loss->loss.asked : 0;
 
@@ -193,6 +194,10 @@ static void add_seen(struct entry *e, const struct fact_state *facts, const stru
     for (unsigned i = 0; facts != nullptr && i < facts->kept->len; i++) {
         const struct node_fact *f = fact_at(facts->kept, i);
 
+        /* an agent outlives its fencer, and the next fencer does not know that request */
+        if (f->kind == FACT_FENCING_ASKED && same_name(f->text, loss->node) && f->at < loss->at) {
+            line->incomplete = line->kind == TROUBLE_LOST;
+        }
         if (!same_name(f->peer, loss->node) || (loss->loss.offline && f->at >= asked)) {
             continue;
         }
@@ -266,7 +271,8 @@ void list_add_facts_of(incident_list_t *list, struct entry *e, const struct even
         entry_add(e, &shutdown);
     }
     if (event->kind == EVENT_LOST) {
-        add_seen(e, list_node(list, event->witness)->facts, event);
+        add_seen(e, list_node(list, event->witness)->facts, event,
+                 list_node(list, event->node)->loss->trouble);
         forget_tokens(list, event);
     }
 }
@@ -456,7 +462,7 @@ static void add_hint(incident_list_t *list, struct entry *e, const struct loss *
     const struct account a = account_of(e, n->name);
     struct trouble hint = {HINT_AWAITED, event->at, .node = n->name};
     /* the record is marked as complete every 10 s, unless the disk hangs or is read-only */
-    long long longest_silence = (event->loss.noticing > 0 ? event->loss.noticing : QUIET_S) + 15;
+    long long longest_silence = (event->noticing > 0 ? event->noticing : QUIET_S) + 15;
 
     if (n->facts == nullptr || a.is_incomplete || loss->trouble->kind != TROUBLE_LOST) {
         return;
@@ -525,7 +531,12 @@ static void finish_entry(incident_list_t *list, struct entry *e)
         }
     }
     for (unsigned i = 0; i < e->losses->len; i++) {
-        add_hint(list, e, e->losses->pdata[i]);
+        const struct loss *loss = e->losses->pdata[i];
+
+        /* the witness of the loss may not have heard of that request */
+        loss->trouble->incomplete |= loss->trouble->kind == TROUBLE_LOST &&
+                                     own_line(e, loss->event->node, FACT_OWN_FENCING_ASKED) != nullptr;
+        add_hint(list, e, loss);
     }
 }
 

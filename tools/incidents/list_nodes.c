@@ -51,7 +51,9 @@ static void keep_circumstances(struct trouble *t, const struct event *event)
 {
     t->shutdown = earliest(t->shutdown, event->shutdown);
     t->remote = t->remote || event->remote;
-    if (event->kind == EVENT_FENCING) {
+    if (event->kind == EVENT_LOST) { /* its services may have been down since then */
+        t->asked = earliest(t->asked, event->loss.asked);
+    } else if (event->kind == EVENT_FENCING) {
         t->asked = earliest(t->asked, event->fencing.asked);
         t->by_client = t->by_client || event->fencing.client != nullptr;
         trouble_add_request(t, event);
@@ -146,6 +148,7 @@ static void add_membership(incident_list_t *list, struct node_state *n, const st
     entry_add_event(is_recovery ? n->incident : entry_take(list, nullptr, event, false),
                     has_joined ? TROUBLE_JOINED : TROUBLE_LEFT, event);
     n->incident_lasts = awaits_fencing;
+    n->has_left = !has_joined;
     if (has_joined) {
         n->joined = event;
         list_forget_requests(list, n->name);
@@ -156,19 +159,48 @@ static void add_membership(incident_list_t *list, struct node_state *n, const st
     }
 }
 
+/* A node without a recorder is watched by a recorder in its ring. If that one has gone and nobody has missed
+ * it, then that ring had no other. */
+static void see_unwatched(incident_list_t *list, struct node_state *n, const struct event *ring)
+{
+    const struct node_state *watcher = list_node(list, n->told->witness);
+    bool has_restarted = watcher->begin != nullptr && watcher->begin->index > n->told->index;
+
+    if (!n->is_absent && !watcher->is_absent && (has_restarted || !has_word(ring->members, watcher->name))) {
+        long long since = has_restarted ? MAX(watcher->begin->begin.since, n->told->at) : watcher->last->at;
+
+        list_add_gap(list, &(struct event){EVENT_GAP, n->name, .at = since, .gap = {ring->at, GAP_OF_NODE}});
+        list_apply_gap(list, n->name);
+    }
+    n->told = ring;
+}
+
+/* The partition that has lost the node will not write its return, unless it is the one that finds it. */
+static bool overturns(incident_list_t *list, const struct event *ring, const struct event *loss)
+{
+    return !same_text(loss->witness, ring->witness) &&
+           (has_word(ring->members, loss->witness) || !loss->quorum ||
+            list_node(list, loss->witness)->is_down);
+}
+
 /* A ring with quorum has these nodes. It may lack one whose loss nobody has seen, as after a power cut. */
 static void see_members(incident_list_t *list, const struct event *event)
 {
     g_autoptr(GList) names = g_list_sort(g_hash_table_get_keys(list->nodes), (GCompareFunc)strcmp);
 
+    for (const GList *i = names; i != nullptr; i = i->next) {
+        struct node_state *n = list_node(list, i->data);
+
+        if (n->told != nullptr && has_word(event->members, n->name)) {
+            see_unwatched(list, n, event);
+        }
+    }
     for (const GList *i = names; event->quorum && i != nullptr; i = i->next) {
         struct node_state *n = list_node(list, i->data);
         bool is_member = has_word(event->members, n->name);
 
-        if (is_member && n->loss != nullptr && !n->is_down &&
-            !same_text(n->loss->event->witness, event->witness) &&
-            has_word(event->members, n->loss->event->witness)) {
-            n->incident_lasts = false; /* the other partition will not write its return */
+        if (is_member && n->loss != nullptr && !n->is_down && overturns(list, event, n->loss->event)) {
+            n->incident_lasts = false;
             end_absence(list, n);
         } else if (!is_member && !n->is_absent && n->is_in_ring) {
             n->is_absent = true;
@@ -182,17 +214,20 @@ static void see_members(incident_list_t *list, const struct event *event)
 
 static void see_begin(incident_list_t *list, struct node_state *n, const struct event *event)
 {
-    bool has_booted = n->boot != nullptr && !same_text(n->boot, event->begin.boot);
+    bool has_booted = n->begin != nullptr && !same_text(n->begin->begin.boot, event->begin.boot);
 
     if (event->begin.gap != nullptr) {
-        list_apply_gap(list, event);
+        list_apply_gap(list, event->begin.gap->scope == GAP_OF_NODE ? n->name : nullptr);
+    }
+    if (has_booted && !n->has_left && (n->loss == nullptr || n->loss->event->index < n->last->index)) {
+        list->gaps_ended++; /* no peer may have had its last events, which a power cut can take */
     }
     if (has_booted) {
         list_apply_unseen_end(list, n, event, event->begin.since);
         list_forget_facts(n, event->begin.boot);
         n->is_down = n->is_absent;
     }
-    n->boot = event->begin.boot;
+    n->begin = event;
     if (event->begin.gap != nullptr && !event->begin.late) { /* nobody will write its return */
         n->is_in_ring = true;
         end_absence(list, n);

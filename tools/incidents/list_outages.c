@@ -204,6 +204,15 @@ static void end_spell(const incident_list_t *list, struct outage *outage, const 
     }
 }
 
+/* Its start may then have waited for the recovery of a node, or of another instance. */
+static bool has_met_fault(const incident_list_t *list, const struct service_state *s,
+                          const struct event *down)
+{
+    return (list->loss != nullptr && list->loss->index > down->index) ||
+           (list->blackout != nullptr && list->blackout->index > down->index) ||
+           (s->incident != nullptr && s->incident->index > down->index);
+}
+
 static void end_outage(incident_list_t *list, struct place *place, enum role level, const struct step *step)
 {
     const struct outage *open = place->service->open[level];
@@ -218,9 +227,7 @@ static void end_outage(incident_list_t *list, struct place *place, enum role lev
     for (struct outage *outage = g_steal_pointer(&place->service->open[level]); outage != nullptr;
          outage = g_steal_pointer(&outage->earlier)) {
         end_spell(list, outage, place, step);
-        /* its start may have waited for the recovery of a node */
-        if (!outage->entry->incident && list->loss != nullptr &&
-            list->loss->index > last_spell(outage)->down->index &&
+        if (!outage->entry->incident && has_met_fault(list, place->service, last_spell(outage)->down) &&
             (!outage_was_to_last(outage) || entry_is_recent(list->incident, step->event))) {
             outage->entry->disturbed = true;
         }
@@ -234,7 +241,7 @@ static void close_as_deleted(struct service_state *s, long long at)
              outage = g_steal_pointer(&outage->earlier)) {
             outage->open = false;
             outage->deleted = true;
-            last_spell(outage)->end = at;
+            last_spell(outage)->end = MAX(at, s->deleted_at);
         }
     }
 }
@@ -271,6 +278,9 @@ static struct place *place_of(incident_list_t *list, const struct event *event)
     place->service->is_deleted = event->operation.orphan;
     place->is_unconfirmed = false;
     place->node->is_guest = event->operation.guest;
+    if (event->told && place->node->told == nullptr && !place->node->is_absent) {
+        place->node->told = event;
+    }
     place->has_others = event->operation.others;
     place->call = event->operation.call;
     return place;
@@ -321,7 +331,11 @@ static void settle_first_copy(struct place *place, enum role role)
 /* It has stopped since that time, and nobody saw when. */
 static void end_unseen(incident_list_t *list, struct place *place, const struct step *step)
 {
-    assume_role(list, place, place->left_as, step);
+    struct outage *const *open = place->service->open;
+    /* an outage that has begun on another node since then stays as it is */
+    enum role limit = open[STARTED] != nullptr ? STOPPED : open[PROMOTED] != nullptr ? STARTED : PROMOTED;
+
+    assume_role(list, place, MIN(place->left_as, limit), step);
     set_role(list, place, STOPPED, step);
     place->left_as = STOPPED;
 }
@@ -337,6 +351,25 @@ static void end_guest(incident_list_t *list, const struct place *connection, con
         place->when_lost = MAX(place->when_lost, place->role);
         set_role(list, place, STOPPED, step);
     }
+}
+
+/* An instance goes some time before corosync misses its node, or a monitor fails. If the other instances have
+ * started only since then, none may have run in between. */
+static void note_unnoticed_time(const struct place *lost, const struct step *step)
+{
+    long long since = step->loss != nullptr ? step->loss->since : 0;
+    long long gone = MAX(earliest(since, step->at - step->event->noticing - 1), lost->well);
+
+    for (unsigned i = 0; i < lost->service->places->len; i++) {
+        const struct place *place = lost->service->places->pdata[i];
+
+        if (place->role != STOPPED && place->started <= gone) {
+            return;
+        }
+    }
+    entry_add(step->entry, &(struct trouble){HINT_UNNOTICED, gone, lost->node->name, lost->resource,
+                                             .event = step->event});
+    g_hash_table_add(step->entry->named, (gpointer)lost->resource);
 }
 
 /* ---- operations ---- */
@@ -432,6 +465,9 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
     bool was_active = place->role != STOPPED;
 
     set_role(list, place, op->role, &step);
+    if (was_active && event->noticing > 0 && op->role == STOPPED && place->service->count[STARTED] > 0) {
+        note_unnoticed_time(place, &step);
+    }
     settle_first_copy(place, failed || is_start(event)       ? STOPPED
                              : same_text(op->task, "demote") ? PROMOTED
                              : same_text(op->task, "stop")   ? STARTED
@@ -475,21 +511,25 @@ void list_apply_deletion(incident_list_t *list, const struct event *event)
     struct service_state *s = list_service(list, event->resource);
 
     s->is_deleted = !event->is_plain;
+    s->deleted_at = event->at;
     close_as_deleted(s, event->at);
 }
 
 /* ---- nodes ---- */
 
-void list_apply_gap(incident_list_t *list, const struct event *begin)
+void list_apply_gap(incident_list_t *list, const char *node)
 {
     g_autoptr(GList) nodes = g_hash_table_get_values(list->nodes);
 
     list->gaps_ended++;
     for (const GList *i = nodes; i != nullptr; i = i->next) {
-        const struct node_state *n = i->data;
-        bool was_missed = begin->begin.gap->scope == GAP_OF_ALL || same_text(n->name, begin->node);
+        struct node_state *n = i->data;
 
-        for (unsigned k = 0; was_missed && k < n->places->len; k++) {
+        if (node != nullptr && !same_text(n->name, node)) {
+            continue;
+        }
+        n->told = nullptr;
+        for (unsigned k = 0; k < n->places->len; k++) {
             ((struct place *)n->places->pdata[k])->is_unconfirmed = true;
         }
     }
@@ -508,6 +548,7 @@ static void take_held(incident_list_t *list, const struct event *held, const str
     }
     struct place *place = place_find(list, held);
 
+    place->service->is_deleted = held->operation.orphan;
     if (held->operation.starting && place->service->count[STARTED] == 0 && !place->service->is_deleted &&
         (is_later || held->operation.call == place->call)) {
         prolong(list, place, STARTED, step);
@@ -516,24 +557,6 @@ static void take_held(incident_list_t *list, const struct event *held, const str
         }
         place->when_lost = STARTED;
     }
-}
-
-/* A node goes some time before corosync misses it. If the other instances have started only since then, none
- * may have run in between. */
-static void note_unnoticed_time(const struct place *lost, const struct step *step)
-{
-    long long gone = MAX(earliest(step->loss->since, step->at - step->event->loss.noticing - 1), lost->well);
-
-    for (unsigned i = 0; i < lost->service->places->len; i++) {
-        const struct place *place = lost->service->places->pdata[i];
-
-        if (place->role != STOPPED && place->started <= gone) {
-            return;
-        }
-    }
-    entry_add(step->entry,
-              &(struct trouble){HINT_UNNOTICED, gone, lost->node->name, .resource = lost->resource});
-    g_hash_table_add(step->entry->named, (gpointer)lost->resource);
 }
 
 void list_apply_loss(incident_list_t *list, struct node_state *n)

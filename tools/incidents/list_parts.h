@@ -105,9 +105,9 @@ struct entry {
 
 struct node_state {
     const char *name;
-    const char *boot;
     GPtrArray *places;
     bool is_absent;      /* it has left or was lost, and has not joined since */
+    bool has_left;       /* in order, and it has not joined since */
     bool is_down;        /* it has been fenced, or has booted, since then */
     bool awaits_fencing; /* a stop has failed there since it joined */
     bool is_guest;
@@ -116,7 +116,8 @@ struct node_state {
     struct entry *incident; /* its latest, or NULL */
     bool incident_lasts;    /* it awaits its fencing or its return */
     struct trouble *fenced; /* its latest fencing in that incident, or NULL */
-    const struct event *last, *joined;
+    const struct event *begin, *last, *joined;
+    const struct event *told; /* it has no recorder, and that of this event watches it; or NULL */
     struct fact_state *facts; /* NULL: it has recorded none */
 };
 
@@ -126,6 +127,7 @@ struct service_state {
     struct outage *open[PROMOTED + 1];
     struct entry *incident, *latest; /* its latest trouble, and its latest entry of any kind; or NULL */
     long long fenced_at;             /* the last node that may have run it */
+    long long deleted_at;
     bool is_clone, is_deleted;
 };
 
@@ -161,6 +163,8 @@ struct entry *entry_take(incident_list_t *list, struct entry *e, const struct ev
 /* Adds a copy, or counts it if the entry has an equal one. */
 struct trouble *entry_add(struct entry *e, const struct trouble *trouble);
 struct trouble *entry_add_event(struct entry *e, enum trouble_kind kind, const struct event *event);
+/* A copy of that gap. */
+void list_add_gap(incident_list_t *list, const struct event *gap);
 bool list_meets_gap(const incident_list_t *list, long long at, long long end);
 
 /* ---- list_outages.c ---- */
@@ -177,8 +181,8 @@ bool list_is_news(incident_list_t *list, const struct event *operation);
 void list_apply_operation(incident_list_t *list, struct entry *e, const struct event *event);
 void list_apply_state(incident_list_t *list, const struct event *holds);
 void list_apply_deletion(incident_list_t *list, const struct event *event);
-/* begin: of the record after it. */
-void list_apply_gap(incident_list_t *list, const struct event *begin);
+/* node: the only one that nobody has watched; NULL: all. */
+void list_apply_gap(incident_list_t *list, const char *node);
 /* What each of these means for the node's services. */
 void list_apply_loss(incident_list_t *list, struct node_state *n);
 void list_apply_leaving(incident_list_t *list, struct node_state *n, const struct event *event);

@@ -137,6 +137,10 @@ static gboolean is_same_report(gconstpointer a, gconstpointer b)
         return same_text(x->fencing.action, y->fencing.action) &&
                same_text(x->fencing.client, y->fencing.client) && x->fencing.failed == y->fencing.failed;
     case EVENT_CHANGE:
+        if (x->is_plain != y->is_plain) { /* during an upgrade, a node has both */
+            return same_text(x->change.version, y->change.version) && x->change.parts->len > 0 &&
+                   y->change.parts->len > 0 && same_text(part_text(&x->change, 0), part_text(&y->change, 0));
+        }
         return x->cib.dc != 0 && x->cib.dc == y->cib.dc && x->cib.updates == y->cib.updates &&
                same_text(x->change.version, y->change.version) && !same_text(x->witness, y->witness);
     case EVENT_DONE:
@@ -148,7 +152,7 @@ static gboolean is_same_report(gconstpointer a, gconstpointer b)
 
 static bool is_second_hand(const struct event *event)
 {
-    return event->told || (event->kind == EVENT_FENCING && event->fencing.late);
+    return event->told || event->is_plain || (event->kind == EVENT_FENCING && event->fencing.late);
 }
 
 /* While the recorders of a group change, two may write the same event. */

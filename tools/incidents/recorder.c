@@ -25,7 +25,6 @@
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/witness.h"
 #include "lib/common/daemon/local_time.h"
-#include "stonithd/devices/cib_devices.h"
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
@@ -184,6 +183,11 @@ static bool has_quorum(void *unused)
     return quorate != 0;
 }
 
+static void report_request(void *unused, enum fact_kind kind, int number, const char *text)
+{
+    fact_report(kind, 0, number, text);
+}
+
 /* The other recorders then write this node's results. */
 static void end_witness(void)
 {
@@ -285,6 +289,7 @@ static void begin_witness(void)
         g_autofree char *boot = machine_boot_id();
         const struct witness_setup setup = {record,
                                             has_quorum,
+                                            report_request,
                                             NULL,
                                             self.own,
                                             self.own_id,
@@ -391,29 +396,6 @@ static void read_cib(void)
     see_corosync();
 }
 
-/* The loser of a fence race takes its own request with it, as does the last node when it fences itself. */
-static void report_own_requests(const GPtrArray *history)
-{
-    long long reported = self.last_asked;
-
-    for (unsigned i = 0; i < history->len; i++) {
-        const stonith_history_t *f = history->pdata[i];
-        bool is_new = f->completed == 0 && f->grounds.asked > reported;
-
-        if (!is_new || !same_name(f->origin, self.own) || same_text(f->action, "on")) {
-            continue;
-        }
-        if (same_name(f->target, self.own)) {
-            fact_report(FACT_OWN_FENCING_ASKED, 0, 0, f->grounds.why);
-        } else {
-            bool is_undelayed = self.copy != NULL && !has_fence_delay(self.copy, f->target, local_time_now());
-
-            fact_report(FACT_FENCING_ASKED, 0, is_undelayed, f->target);
-        }
-        self.last_asked = MAX(self.last_asked, f->grounds.asked);
-    }
-}
-
 static gboolean read_fencing(gpointer unused)
 {
     g_autoptr(GPtrArray) history = NULL;
@@ -428,7 +410,7 @@ static gboolean read_fencing(gpointer unused)
         self.fencing_unread = false;
     }
     if (history != NULL && self.witness != NULL) {
-        report_own_requests(history);
+        witness_report_requests(self.witness, self.copy, history, local_time_now(), &self.last_asked);
         stonith_history_sort(history);
         process_group_dispatch(&self.group);
         witness_see_fencing(self.witness, self.copy, history, now());

@@ -59,11 +59,6 @@ bool change_is_routine(const struct event *change);
 bool part_concerns(const struct change_event *change, unsigned i, GHashTable *resources);
 bool change_concerns(const struct event *change, GHashTable *resources);
 
-static inline const char *part_text(const struct change_event *change, unsigned i)
-{
-    return g_array_index(change->parts, struct change_part_event, i).text;
-}
-
 /* ---- list_reasons.c ---- */
 
 void summary_add_reasons(struct summary *s, GHashTable *resources);

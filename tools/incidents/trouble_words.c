@@ -116,9 +116,9 @@ static struct wording say_hint(const struct trouble *t, const char *node)
                    node);
     case HINT_UNNOTICED:
         return say("hint", "unnoticed",
-                   "%s may have been down in the gap before the loss of %s was noticed, since its other "
+                   "%s may have been down in the gap before %s %s was noticed, since its other "
                    "instances had only just started",
-                   t->resource, node);
+                   t->resource, t->event->kind == EVENT_FAILED ? "its failure on" : "the loss of", node);
     case HINT_REMOTE:
         return say("hint", NULL,
                    "%s is a remote node, of which the cluster sees only the connection: run "

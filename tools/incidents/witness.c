@@ -178,14 +178,23 @@ xmlNode *witness_state(const witness_t *w, const struct node *n, const char *res
     return event;
 }
 
-static void write_result(witness_t *w, const struct result *r, const struct place *place)
+/* The history has a reload as a start. But a failed resource is stopped before it is started. */
+static const char *task_of(const struct result *r, const struct place *place)
+{
+    if (is_task(r->op, "start") && place->has_failed && !place->is_starting && !records_failure(r->op)) {
+        return "reload";
+    }
+    return records_probe(r->op) ? "probe" : xml_get(r->op, "operation");
+}
+
+static void write_result(witness_t *w, const struct result *r, const struct place *place, const char *task)
 {
     bool failed = records_failure(r->op);
     xmlNode *event = place_event_new(w, failed ? "failed" : "done", r->at, r->node, r->resource, place);
     g_autofree char *transition = transition_of(r->op);
     int status = entry_shown_status(r->op);
 
-    event_set_text(event, "task", records_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
+    event_set_text(event, "task", task);
     xml_set_int(event, "took", took_ms(r->op));
     xml_set(event, "transition", transition);
     if (is_departing_task(xml_get(r->op, "operation")) && entry_of(r->op).transition < 0) {
@@ -193,7 +202,10 @@ static void write_result(witness_t *w, const struct result *r, const struct plac
     }
     if (failed) {
         g_autofree char *output = output_of_history(r->op), *escaped = output_escape(output);
+        long long interval_ms = event_number(r->op, "interval");
 
+        set_if_positive(event, "unnoticed",
+                        interval_ms > 0 ? (interval_ms + event_number(r->op, "exec-time") + 999) / 1000 : 0);
         xml_set(event, "output", escaped);
         xml_set(event, "result",
                 status != EXEC_DONE && status != EXEC_ERROR ? exec_status_str(status)
@@ -305,6 +317,10 @@ static void take_result(witness_t *w, const struct result *r)
     if (!note_result(place, r)) {
         return;
     }
+    const char *task = task_of(r, place);
+
+    place->has_failed =
+        failed || (place->has_failed && (is_task(r->op, "demote") || is_task(r->op, "notify")));
     place->role = role_after(r->op, before);
     place->call = r->call;
     place->at = r->at;
@@ -313,7 +329,7 @@ static void take_result(witness_t *w, const struct result *r)
     bool confirms = place->role == before && before != STOPPED && (recurs || is_task(r->op, "start"));
 
     if (witness_speaks_for(w, place->via) && (failed || !(confirms || is_task(r->op, "notify")))) {
-        write_result(w, r, place);
+        write_result(w, r, place, task);
         place->is_written = true;
     }
     if (is_departing_task(xml_get(r->op, "operation"))) {
@@ -630,10 +646,11 @@ void witness_see_patch(witness_t *w, xmlNode *cib, id_index_t *ids, const xmlNod
     w->now = now;
     if (is_copy || dc != w->dc) { /* the versions before and after this cannot be compared */
         w->dc = dc;
+        w->has_lost_dc = witness_is_cut_off(w, dc);
         w->members_due = w->states_due = true;
         witness_emit(w, event_new("break", now, nullptr, nullptr));
     }
-    if (!is_copy && dc != 0 && !witness_is_cut_off(w, dc)) { /* each partition counts its own versions */
+    if (!is_copy && dc != 0 && !w->has_lost_dc) {
         w->version =
             g_strdup_printf("%u %lld %lld", dc, event_number(cib, "epoch"), event_number(cib, "num_updates"));
     }

@@ -3,6 +3,8 @@
 #define TOOLS_INCIDENTS_WITNESS_H
 
 #include "cib/document/id_index.h"
+#include "lib/common/iso8601.h"
+#include "lib/facts/facts.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/incidents/incidents.h"
 
@@ -11,6 +13,7 @@ typedef struct witness witness_t;
 struct witness_setup {
     void (*emit)(void *arg, xmlNode *event); /* may add to the event, which stays the caller's */
     bool (*has_quorum)(void *arg);           /* the CIB learns that late */
+    void (*report)(void *arg, enum fact_kind kind, int number, const char *text);
     void *arg;
     const char *node; /* NULL: it reads saved CIBs, so it has witnessed nothing and tells all */
     uint32_t node_id;
@@ -37,6 +40,9 @@ void witness_see_patch(witness_t *w, xmlNode *cib, id_index_t *ids, const xmlNod
 void witness_see_saved(witness_t *w, xmlNode *cib, long long now);
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void witness_see_fencing(witness_t *w, xmlNode *cib, const GPtrArray *history, long long now);
+/* Reports this node's own requests in that history as facts, if they are later than *reported. */
+void witness_report_requests(const witness_t *w, xmlNode *cib, const GPtrArray *history, struct iso_now now,
+                             long long *reported);
 /* Of this node's scheduler (analysis/reasons/reasons.h). Its reasons are written with their results. */
 void witness_see_decision(witness_t *w, const xmlNode *decision, long long now);
 

@@ -5,6 +5,7 @@
 #include "lib/common/config/node_state.h"
 #include "lib/common/results.h"
 #include "pengine/fence_reasons.h"
+#include "stonithd/devices/cib_devices.h"
 
 /* ---- who writes what ---- */
 
@@ -67,6 +68,7 @@ void witness_see_ring(witness_t *w, const uint32_t *ids, size_t count, long long
     gpointer value;
 
     w->ring = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(uint32_t)), ids, (guint)count);
+    w->has_lost_dc = w->has_lost_dc || witness_is_cut_off(w, w->dc);
     for (size_t i = 0; i < count && before->len > 0; i++) {
         has_grown = has_grown || !has_id(before, ids[i]);
     }
@@ -425,9 +427,12 @@ void witness_see_fencing(witness_t *w, xmlNode *cib, const GPtrArray *history, l
     for (unsigned i = history->len; i > 0; i--) {
         const stonith_history_t *f = history->pdata[i - 1];
 
+        if (*text_or(f->target, "") == '\0') {
+            continue;
+        }
+        witness_node(w, f->target); /* after a cold start, the status may not have it yet */
         /* its owner has the result before the time, which comes with the broadcast */
-        if (*text_or(f->target, "") == '\0' || (f->state != FENCING_DONE && f->state != FENCING_FAILED) ||
-            f->completed <= 0) {
+        if ((f->state != FENCING_DONE && f->state != FENCING_FAILED) || f->completed <= 0) {
             continue;
         }
         char *signature =
@@ -441,4 +446,27 @@ void witness_see_fencing(witness_t *w, xmlNode *cib, const GPtrArray *history, l
     see_requests(w, history);
     g_clear_pointer(&w->fencings, g_hash_table_unref);
     w->fencings = finished;
+}
+
+/* The loser of a fence race takes its own request with it, as does the last node when it fences itself. */
+void witness_report_requests(const witness_t *w, xmlNode *cib, const GPtrArray *history, struct iso_now now,
+                             long long *reported)
+{
+    long long before = *reported;
+
+    for (unsigned i = 0; i < history->len; i++) {
+        const stonith_history_t *f = history->pdata[i];
+        bool is_new = f->completed == 0 && f->grounds.asked > before;
+
+        if (!is_new || !same_name(f->origin, w->own->name) || same_text(f->action, "on")) {
+            continue;
+        }
+        if (same_name(f->target, w->own->name)) {
+            w->setup.report(w->setup.arg, FACT_OWN_FENCING_ASKED, 0, f->grounds.why);
+        } else {
+            w->setup.report(w->setup.arg, FACT_FENCING_ASKED, !has_fence_delay(cib, f->target, now),
+                            f->target);
+        }
+        *reported = MAX(*reported, f->grounds.asked);
+    }
 }

@@ -11,6 +11,7 @@ struct place {
     long long call, at; /* of that result */
     bool is_device, is_dlm;
     bool is_pending, is_starting;
+    bool has_failed; /* and at most a demotion has followed */
     bool is_written; /* by this witness, since the ring last grew */
     guint latest[4]; /* hashes of the last results, since the history has a failure twice */
 };
@@ -44,6 +45,7 @@ struct witness {
     GHashTable *nodes;        /* by name */
     GArray *ring, *recorders; /* uint32_t */
     uint32_t dc;
+    bool has_lost_dc;     /* from its ring, since the last break: each partition counts its own versions */
     char *version;        /* "DC EPOCH UPDATES" of the patch at hand, or NULL */
     GHashTable *fencings; /* signatures of the finished ones; NULL until the fencer is read */
     GHashTable *declared; /* names of private parameters; they outlast a history that is erased */

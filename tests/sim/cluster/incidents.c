@@ -62,11 +62,14 @@ static void check_action(struct host *reader, const xmlNode *action)
 {
     const struct host *h = host_find(reader->cluster, xml_get(action, "node"));
     const char *resource = xml_get(action, "resource");
+    const char *task = xml_get(action, "task");
     long long at = event_number(action, "at");
 
     if (has_agent(reader, resource)) {
-        check_time(reader, action, at,
-                   truth_has_call(h, resource, xml_get(action, "task"), false, around(reader, at)),
+        const struct period then = around(reader, at);
+        bool by_agent = same_text(task, "reload") && truth_has_call(h, resource, "reload-agent", false, then);
+
+        check_time(reader, action, at, by_agent || truth_has_call(h, resource, task, false, then),
                    "such operation began");
     }
 }

@@ -24,7 +24,7 @@ struct recorder {
     long long booted, ticked;
     uint32_t boot, ring_life, cib_life; /* of the host, its corosync and its CIB manager at the last look */
     bool quorate, fencing_unread;
-    long long complete;
+    long long complete, last_asked;
     long long unwritten, marked;          /* when a fact was last dropped; what the disk has of that */
     uint64_t looked, answered[HOSTS_MAX]; /* each peer, a ping */
     bool link_down[HOSTS_MAX];
@@ -331,6 +331,8 @@ static void read_fencing(struct host *h, struct recorder *r)
     g_autoptr(GPtrArray) history = r->fencing_unread ? fenced_history(h) : NULL;
 
     if (history != NULL) {
+        witness_report_requests(r->witness, (xmlNode *)based_cib(h), history,
+                                (struct iso_now){.epoch = host_wall(h)}, &r->last_asked);
         witness_see_fencing(r->witness, (xmlNode *)based_cib(h), history, host_wall(h));
         r->fencing_unread = false;
     }
@@ -374,7 +376,7 @@ static void connect_to_cib(struct host *h, struct recorder *r)
     const struct totem_config *ring = &h->cluster->sim->config;
     g_autofree char *boot = g_strdup_printf("%u", h->boot);
     const struct witness_setup setup = {
-        record,    has_quorum,   h,
+        record,    has_quorum, recorders_report,  h,
         h->name,   h->index + 1, boot,
         r->booted, r->complete,  (ring->token + ring->consensus + 999) / 1000};
     uint64_t members = 0;

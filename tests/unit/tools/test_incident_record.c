@@ -54,6 +54,13 @@ static const char cluster[] =
         OP("start", 1, 0, 10)) "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP
                                "/></status></cib>";
 
+static struct {
+    xmlNode *cib, *events;
+    witness_t *witness;
+    GString *told;
+    char *folder;
+} t;
+
 /* Each event as "KIND NODE AT;", with a fencing's reason or a change's user. */
 static void note(void *text, xmlNode *event)
 {
@@ -63,14 +70,8 @@ static void note(void *text, xmlNode *event)
                            xml_get_true(event, "offline") ? "offline " : "", xml_name(event),
                            text_or(xml_get(event, "node"), "-"), xml_get(event, "at"), why != NULL ? " " : "",
                            text_or(why, ""));
+    xml_add_taken(t.events, xml_copy(event));
 }
-
-static struct {
-    xmlNode *cib;
-    witness_t *witness;
-    GString *told;
-    char *folder;
-} t;
 
 static void expect_told(const char *events)
 {
@@ -112,7 +113,8 @@ static void witness_as(uint32_t id, size_t recorders)
 
     witness_free(t.witness);
     t.witness = witness_new(
-        &(struct witness_setup){note, has_quorum, t.told, id == 1 ? "a" : "b", .node_id = id}, t.cib, 60);
+        &(struct witness_setup){note, has_quorum, NULL, t.told, id == 1 ? "a" : "b", .node_id = id}, t.cib,
+        60);
     witness_see_ring(t.witness, both, 2, 60);
     witness_see_recorders(t.witness, both + 2 - recorders, recorders);
     witness_see_fencing(t.witness, t.cib, history, 60);
@@ -124,6 +126,7 @@ static int set_up(void **state)
 {
     t.cib = xml_parse(cluster, NULL);
     t.told = g_string_new(NULL);
+    t.events = xml_new("events");
     t.folder = g_dir_make_tmp("incidents-XXXXXX", NULL);
     t.witness = NULL;
     witness_as(2, 2);
@@ -143,6 +146,7 @@ static int tear_down(void **state)
     g_free(t.folder);
     witness_free(t.witness);
     g_string_free(t.told, TRUE);
+    xml_free(t.events);
     xml_free(t.cib);
     return 0;
 }
@@ -261,6 +265,41 @@ static void test_view_of_another_partition_is_no_loss(void **state)
 {
     see_a_absent();
     expect_told("");
+}
+
+static void test_fencing_of_a_node_that_the_status_lacks_is_noted(void **state)
+{
+    xml_free(xml_find(xml_first(t.cib, "status"), "node_state", "id", "1"));
+    witness_as(2, 1);
+    fence_a(0, 65);
+    patch("create", "/cib/status", "<node_state id='1' uname='a' " UP "/>");
+    witness_see_ring(t.witness, both + 1, 1, 70);
+    see_a_absent();
+    assert_non_null(xml_find(t.events, "lost", "offline", "true"));
+}
+
+static void test_versions_do_not_count_after_the_dc_was_out_of_the_ring(void **state)
+{
+    witness_as(1, 2);
+    patch("create", DB_ON_A, OP("stop", 2, 0, 90));
+    witness_see_ring(t.witness, both, 1, 91);
+    witness_see_ring(t.witness, both, 2, 92);
+    patch("create", DB_ON_A, OP("migrate_from", 3, 0, 95));
+    assert_non_null(xml_get(xml_find(t.events, "done", "task", "stop"), "cib"));
+    assert_non_null(xml_find(t.events, "done", "task", "migrate_from"));
+    assert_null(xml_get(xml_find(t.events, "done", "task", "migrate_from"), "cib"));
+}
+
+static void test_start_of_a_failed_resource_without_a_stop_is_a_reload(void **state)
+{
+    witness_as(1, 2);
+    patch("create", DB_ON_A,
+          "<lrm_rsc_op id='db_failure' operation='monitor' call-id='2' rc-code='1' op-status='0' "
+          "interval='10000' exec-time='20' last-rc-change='90' transition-key='1:7:0:1'/>");
+    patch("delete", DB_ON_A "/lrm_rsc_op[@id='db_start']", "");
+    patch("create", DB_ON_A, OP("start", 3, 0, 95));
+    assert_non_null(xml_find(t.events, "failed", "unnoticed", "11"));
+    assert_non_null(xml_find(t.events, "done", "task", "reload"));
 }
 
 /* As the recorder passes them on. */
@@ -618,6 +657,9 @@ int main(void)
         TEST(test_loss_has_the_time_at_which_the_ring_dropped_the_node),
         TEST(test_node_whose_fencing_came_first_is_not_lost),
         TEST(test_view_of_another_partition_is_no_loss),
+        TEST(test_fencing_of_a_node_that_the_status_lacks_is_noted),
+        TEST(test_versions_do_not_count_after_the_dc_was_out_of_the_ring),
+        TEST(test_start_of_a_failed_resource_without_a_stop_is_a_reload),
         TEST(test_readers_need_the_whole_cib),
         TEST(test_writer_writes_facts_and_drops_what_is_none),
         TEST(test_next_fact_says_once_that_some_were_not_written),

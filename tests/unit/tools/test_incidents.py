@@ -286,12 +286,58 @@ def partitions():
           [("incident", ["db"]), ("incident", ["db", "mail", "www"])])
 
 
+def minorities():
+    r = running("db", members="a b c d e").lost(100, "a", members="b c", quorum=None)
+    r.holds(149, "a", "db").view("members", 150, None, witness="a", members="a d e")
+    equal("a node that a minority has lost is back when its own partition has quorum",
+          services(r), ["db came back with a, which recorded no start"])
+
+
+def last_events():
+    """What a node has done just before a power cut may be in no record."""
+    def stopped_during_boot(leave):
+        r = leave(running("db").done(100, "a", "db", "stop")).begin(150, "c", "two", since=110)
+        return services(r.joined(151, "c").done(200, "a", "db", "start"))
+
+    equal("an outage is an upper bound if nobody saw a node go that has booted in it",
+          [stopped_during_boot(leave) for leave in (
+              lambda r: r, lambda r: r.lost(120, "c"), lambda r: r.add("left", 120, node="c"),
+              lambda r: r.lost(120, "c").view("members", 125, "a", witness="c"))],
+          [["db was down for %s100 s and started again on a" % bound]
+           for bound in ("up to ", "", "", "up to ")])
+    r = running("db").add("deleted", 105, resource="db").begin(150, "a", "two", since=100)
+    equal("a deleted service whose stop is not recorded has the time of its deletion",
+          [service.get("at") for service in listed(r).iter("service")], ["105"])
+    r = running("db").add("left", 100, node="a").done(200, "b", "db", "probe", role="started")
+    equal("a service that a node had left running does not move a later outage",
+          services(r.done(300, "b", "db", "stop").done(305, "b", "db", "start")),
+          ["db was down for 5 s and started again on b"])
+    equal("a node that has asked for its own fencing may have been fenced before its loss",
+          [told("*/trouble[@kind='lost']", running("db").fact(95, "a", kind).lost(100, "a"))
+           for kind in ("own-fencing-asked", "token-lost")], [["a was lost or fenced"], ["a was lost"]])
+    equal("and so may one whose fencing the witness had asked for",
+          [told("*/trouble[@kind='lost']",
+                running("db").fact(95, "b", "fencing-asked", text=target).lost(100, "a")) for target in "ac"],
+          [["a was lost or fenced"], ["a was lost"]])
+    held = element("holds", at=100, node="a", resource="db", role="started", call=1)
+    equal("a service that was deleted and configured again goes down with its node",
+          services(running("db").add("deleted", 50, resource="db").lost(100, "a", children=[held])),
+          ["db may still run on a, which is lost and not fenced"])
+
+
 def clones():
     equal("a clone may have been down if its other instance started while a loss was still unnoticed",
           [told("*/trouble[@fact='unnoticed']", running("www").holds(12, "a", "db", clone=True).done(
               at, "b", "db", "start", clone=True, others=True).lost(1000, "a", unnoticed=8))
            for at in (995, 985)],
           [["db may have been down in the gap before the loss of a was noticed, since its other instances "
+            "had only just started"], []])
+    equal("or while a failure was",
+          [told("*/trouble[@fact='unnoticed']", running("www").holds(12, "a", "db", clone=True).done(
+              at, "b", "db", "start", clone=True, others=True).failed(
+                  1000, "a", "db", clone=True, others=True, unnoticed=10))
+           for at in (995, 985)],
+          [["db may have been down in the gap before its failure on a was noticed, since its other instances "
             "had only just started"], []])
 
     def cloned():
@@ -317,6 +363,16 @@ def reasons():
           told("activity", moved("www", planned=True, after="0.9", version="0.10"))[:2],
           ["Planned activity",
            "db and www were to move from a because of that; this followed configuration 0.10 by ada (it)"])
+    def heading_after(fault):
+        r = running().fact(20, "c", "recorder-started", text="one")
+        r.reason(1000, "a", "db", "7:x", planned=True).done(1000, "a", "db", "stop", transition="7:x")
+        r = fault(r).done(1010, "b", "db", "start", transition="8:x")
+        return listed(r).find("activity[service]").get("text")
+
+    equal("an outage is not only planned if a node has crashed unseen in it",
+          [heading_after(lambda r: r),
+           heading_after(lambda r: r.fact(1005, "c", "recorder-started", text="2"))],
+          ["Planned activity", "Activity"])
     r = running().change(500, "0.9", ("changed port of primitive db from 1 to 2", "db"))
     r.change(999, "0.10", ("changed maintenance-mode of the cluster from 1 to 0", None))
     r.reason(1000, "a", "db", "7:x", "restart", cause="definition", after="0.9", version="0.10")
@@ -516,12 +572,16 @@ def earlier_releases():
         equal("and so do its reasons",
               {id for reason in now.iterfind("*/reason[@plan]") for id in reason.get("resources").split()},
               {reason.get("resource") for reason in stored.iter("reason")})
+    files = running().change(100, "0.7", ("added a", None)).change(200, "0.8", ("added b", None)).files()
+    files["changes-v1"] = "".join('<change at="%d" version="%s"><part text="%s"/></change>\n' % change
+                                  for change in ((50, "0.8", "added c"), (101, "0.7", "added a")))
+    equal("a change that both releases have recorded during an upgrade is listed once",
+          told("change/part", files), ["added b", "added a", "added c"])
 
 
 CLONED = {"resources": '<clone id="c">%s</clone>' % dummy("db")}
 RUNS = state(0, ran("db", "start", -500))
-for part in (failures, keys, durations, losses, partitions, clones, reasons, layout, saved_inputs, changes,
-             options, files,
-             earlier_releases):
+for part in (failures, keys, durations, losses, partitions, minorities, last_events, clones, reasons,
+             layout, saved_inputs, changes, options, files, earlier_releases):
     part()
 sys.exit(tap.finish())

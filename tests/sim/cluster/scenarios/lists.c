@@ -306,6 +306,20 @@ static bool started_while_away(struct world *c)
     return expect(c, xml_get(service, "recovery") != NULL, "the start is not listed") && lists_pass(c);
 }
 
+/* With the seed 5, the last node has no recorder. */
+static bool last_recorder_of_partition_dies(struct world *c)
+{
+    watch_with_service_on(c, &c->host[2]);
+    isolate(&c->host[0]);
+    seconds(c, 30);
+    host_power_off(&c->host[1], "power fails");
+    seconds(c, 40);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 30);
+    host_power_on(&c->host[1], SIM_SECOND);
+    return lists_pass(c);
+}
+
 const struct scenario lists_scenarios[] = {
     {"lists/fenced-during-shutdown", 1, 3, &with_storage, fenced_during_shutdown,
      "the outage is listed when a node is fenced from its storage during its shutdown"},
@@ -335,5 +349,7 @@ const struct scenario lists_scenarios[] = {
      "without fencing, the list has the outage of a service whose guest node has lost its host"},
     {"lists/started-while-away", 1, 3, &switched, started_while_away,
      "a node that was down lists the start of a service on a node where a probe had once found it"},
+    {"lists/last-recorder-of-partition", 5, 3, &unfenced, last_recorder_of_partition_dies,
+     "the list has a gap for a node without a recorder, after its partition has lost the last one"},
     {0},
 };
