@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/pauses.h"
 
 #include "lib/common/results.h"
+#include "tests/sim/cluster/incidents.h"
 
 #define PAUSE_MAX_US (24 * SIM_SECOND)
 #define REMOTE_PAUSE_MAX_US (9 * SIM_SECOND) /* a reply is due within 10 s, as with upstream */
@@ -161,11 +162,15 @@ bool pauses_run(struct world *c)
     uint64_t end = c->sim->now + c->plan.chaos_s * SIM_SECOND;
 
     check_cluster(c, GUINT_TO_POINTER(c->processes));
+    incidents_watch(c);
     c->chaos = true;
     while (!c->sim->failed && c->sim->now < end) {
         change_a_disk(c);
         administer(c);
         cluster_advance(c, draw_below(c, STREAM_ADMIN, 16 * SIM_SECOND));
     }
-    return !c->sim->failed && cluster_calm(c) && changes_are_kept(c);
+    bool is_calm = !c->sim->failed && cluster_calm(c);
+
+    incidents_unwatch(c);
+    return is_calm && !c->sim->failed && changes_are_kept(c);
 }

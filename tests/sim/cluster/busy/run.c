@@ -6,6 +6,7 @@
 #include "lib/common/op_key.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
+#include "tests/sim/cluster/incidents.h"
 
 #define STREAM STREAM_FAULTS
 #define GROUP_LENGTH 5u
@@ -188,6 +189,7 @@ bool busy_run(struct world *c)
         return false;
     }
     c->delays = delays_new();
+    incidents_watch(c);
     if (draw_chance(c, STREAM, 60)) {
         kill_everywhere(c, keep_failing[0]);
         kill_everywhere(c, keep_failing[1]);
@@ -199,6 +201,7 @@ bool busy_run(struct world *c)
     if (!c->sim->failed && delays_judged(c) == 0) {
         cluster_fail(c, NULL, "no first step was judged");
     }
+    incidents_unwatch(c);
     delays_free(g_steal_pointer(&c->delays));
     return !c->sim->failed;
 }

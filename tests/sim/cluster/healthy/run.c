@@ -1,6 +1,7 @@
 /* A run of --healthy: the cluster starts, and rounds of the administrator's work follow. A round begins and
  * ends with an idle cluster in which everything runs. */
 #include "tests/sim/cluster/healthy/model.h"
+#include "tests/sim/cluster/incidents.h"
 
 #define ROUNDS 8u
 #define ROUTINES_MAX 2u /* in a row */
@@ -82,6 +83,7 @@ static void play(struct healthy *m)
     await_joins(m);
     do_routines(m, draw(m, ROUTINES_MAX), false);
     expect_all_to_run(m);
+    incidents_watch(c);
     for (m->round = 1; m->round <= ROUNDS && !c->sim->failed; m->round++) {
         play_round(m);
     }
@@ -90,6 +92,7 @@ static void play(struct healthy *m)
     }
     requests_undo(m);
     await_idle(m);
+    incidents_unwatch(c);
     cluster_rests(c);
 }
 
