@@ -24,6 +24,8 @@ PAIR = "primitive db; primitive web; rsc_order first=db then=web; "
 REMOTE = "primitive far; node far remote_node=true; "
 GUEST = "primitive vm remote-node=guest allow-migrate=true; node guest remote_node=true; prefer db guest; "
 WEB_IS_FOUND = "web@a probe=0; web@b probe; prefer web a; "
+FAILED_MIGRATION = ("primitive vm allow-migrate=true failure-timeout=60; vm@b probe last-rc-change=50; "
+                    "vm@a start last-rc-change=60, migrate_to=1 to=b ")
 FOUND_CONNECTION = "probe=0 op-digest=1dbaa1569a09b2a43b8d2b8037a48749"
 
 CASES = [
@@ -139,6 +141,8 @@ CASES = [
      "member x; primitive vm allow-migrate=true; prefer vm b; vm@x start, migrate_to=1 to=b; vm@a probe; "
      "node x lost",
      "monitor vm b; no stop vm b"),
+    ("[failed-migration-expires]", FAILED_MIGRATION + "last-rc-change=100", "no stop vm b"),
+    ("the clocks agree", FAILED_MIGRATION + "last-rc-change=9990", "stop vm b"),
     ("an unmanaged resource holds no stop back",
      PROBED + PAIR + "db@a start; web@a start; meta db target-role=Stopped; meta web is-managed=false",
      "stop db a; no stop web a"),

@@ -176,6 +176,8 @@ void agent_files_repair(struct world *c, const char *name)
 
 /* ---- half-received guests ---- */
 
+static constexpr long long FAILURE_TIMEOUT_S = 60; /* as config.c sets it */
+
 static void begin_to_receive(struct host *h, struct host *source, const char *name)
 {
     struct service *service = h->power ? service_get(h, name) : NULL;
@@ -224,6 +226,23 @@ static bool is_left_to_monitor(struct host *h, const struct service *service)
     return !has_same_dc || !has_same_controller;
 }
 
+/* The clock that has dated the migration is so far behind the DC's that a failure has expired at once. On a
+ * remote node that is the clock of a cluster node, whose connection may be gone by now. */
+static bool has_expired_at_once(struct world *c, const struct service *service)
+{
+    long long dated = LLONG_MAX, judged = 0;
+
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        if (h == service->source || host_is_remote(service->source)) {
+            dated = MIN(dated, host_wall(h));
+        }
+        if (controld_core(h) != NULL && crmd_is_dc(controld_core(h))) {
+            judged = MAX(judged, host_wall(h));
+        }
+    }
+    return c->plan.failure_timeout && judged - dated > FAILURE_TIMEOUT_S;
+}
+
 /* The cluster takes a half-received guest for the service. The guest dies when libvirt gives up, and its
  * monitor fails. */
 void service_is_monitored(struct host *h, const char *name)
@@ -233,7 +252,11 @@ void service_is_monitored(struct host *h, const char *name)
     if (service == NULL || !service->half_received) {
         return;
     }
-    if (!is_left_to_monitor(h, service)) {
+    bool is_missed = !is_left_to_monitor(h, service);
+
+    if (is_missed && has_expired_at_once(h->cluster, service)) {
+        excuse(h->cluster, KNOWN("failed-migration-expires"));
+    } else if (is_missed) {
         cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
     }
     note(h, "libvirt gives up on the half-received %s", name);
@@ -482,8 +505,9 @@ static void begin(struct agent *a, uint64_t us)
     }
     if (overlooks_service(a)) {
         if (is(a, "start")) {
-            cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s",
-                         service->name, a->address, service->address);
+            fail_unless_known(a->host->cluster, service->was_overlooked ? KNOWN("former-values") : NULL,
+                              a->host, "%s starts at address %s while it runs at %s", service->name,
+                              a->address, service->address);
         }
     } else if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received
                && !a->host->cut_off) {
