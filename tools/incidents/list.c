@@ -60,6 +60,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new_with_free_func(g_free);
     list->clusters = g_ptr_array_new();
+    list->tails = g_array_new(FALSE, FALSE, sizeof(struct tail));
     list->entries = g_ptr_array_new_with_free_func(entry_free);
     list->time_text = time_text;
     list->nodes = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, node_free);
@@ -73,6 +74,7 @@ void incident_list_free(incident_list_t *list)
     g_ptr_array_unref(list->changes);
     g_ptr_array_unref(list->gaps);
     g_ptr_array_unref(list->clusters);
+    g_array_unref(list->tails);
     g_ptr_array_unref(list->entries);
     g_hash_table_unref(list->nodes);
     g_hash_table_unref(list->services);

@@ -461,17 +461,16 @@ static void add_hint(incident_list_t *list, struct entry *e, const struct loss *
     const struct node_state *n = list_node(list, event->node);
     const struct account a = account_of(e, n->name);
     struct trouble hint = {HINT_AWAITED, event->at, .node = n->name};
-    /* the record is marked as complete every 10 s, unless the disk hangs or is read-only */
-    long long longest_silence = (event->noticing > 0 ? event->noticing : QUIET_S) + 15;
 
     if (n->facts == nullptr || a.is_incomplete || loss->trouble->kind != TROUBLE_LOST) {
         return;
     }
     if (n->loss == loss && (n->last == nullptr || n->last->index < event->index)) {
         hint.kind = HINT_AWAITED;
-    } else if (a.boot != nullptr && a.boot->at + longest_silence < event->at) {
+    } else if (a.boot != nullptr && a.boot->at + longest_silence(event) < event->at) {
         return; /* these lines are of an earlier loss */
-    } else if (a.boot != nullptr && a.causes == 0 && event->at - a.boot->fact.alive > longest_silence) {
+    } else if (a.boot != nullptr && a.causes == 0 &&
+               event->at - a.boot->fact.alive > longest_silence(event)) {
         hint.kind = HINT_UNRECORDED;
     } else if (a.boot != nullptr && a.boot->is_heard && a.causes == 0) {
         hint = (struct trouble){HINT_HALTED, event->at, n->name, .fact = {.sbd = a.boot->fact.sbd}};

@@ -121,6 +121,7 @@ static void add_loss(incident_list_t *list, struct node_state *n, const struct e
         entry_add_event(e, TROUBLE_LOCKS, event);
     }
     n->loss = loss;
+    n->gone = event;
     n->is_absent = n->incident_lasts = true;
     n->is_down = n->is_down || how->written_off;
     list->loss = event;
@@ -148,13 +149,13 @@ static void add_membership(incident_list_t *list, struct node_state *n, const st
     entry_add_event(is_recovery ? n->incident : entry_take(list, nullptr, event, false),
                     has_joined ? TROUBLE_JOINED : TROUBLE_LEFT, event);
     n->incident_lasts = awaits_fencing;
-    n->has_left = !has_joined;
     if (has_joined) {
         n->joined = event;
         list_forget_requests(list, n->name);
         end_absence(list, n);
     } else {
         n->is_absent = true;
+        n->gone = event;
         list_apply_leaving(list, n, event);
     }
 }
@@ -202,13 +203,31 @@ static void see_members(incident_list_t *list, const struct event *event)
         if (is_member && n->loss != nullptr && !n->is_down && overturns(list, event, n->loss->event)) {
             n->incident_lasts = false;
             end_absence(list, n);
-        } else if (!is_member && !n->is_absent && n->is_in_ring) {
+        } else if (!is_member && n->is_in_ring) {
             n->is_absent = true;
             list_apply_unseen_end(list, n, event, n->last != nullptr ? n->last->at : event->at);
         } else if (is_member && n->loss == nullptr && !n->is_in_ring) {
             end_absence(list, n);
         }
         n->is_in_ring = is_member;
+    }
+}
+
+static bool was_seen_to_go(const struct node_state *n)
+{
+    return n->gone != nullptr && (n->last == nullptr || n->gone->index > n->last->index);
+}
+
+/* A boot takes the events that were not on the node's disk. A peer that saw the node go has them. But if the
+ * node's record had ended well before that, its disk has failed, and the peer's may have too. */
+static void note_tail(incident_list_t *list, const struct node_state *n, const struct event *begin)
+{
+    long long since = MAX(begin->begin.since, n->begin->at);
+
+    if (!was_seen_to_go(n)) {
+        g_array_append_val(list->tails, ((struct tail){since, MAX(since, n->last->at) + UNMARKED_S}));
+    } else if (n->gone->at - since > longest_silence(n->gone)) {
+        g_array_append_val(list->tails, ((struct tail){since, n->gone->at}));
     }
 }
 
@@ -219,10 +238,8 @@ static void see_begin(incident_list_t *list, struct node_state *n, const struct 
     if (event->begin.gap != nullptr) {
         list_apply_gap(list, event->begin.gap->scope == GAP_OF_NODE ? n->name : nullptr);
     }
-    if (has_booted && !n->has_left && (n->loss == nullptr || n->loss->event->index < n->last->index)) {
-        list->gaps_ended++; /* no peer may have had its last events, which a power cut can take */
-    }
     if (has_booted) {
+        note_tail(list, n, event);
         list_apply_unseen_end(list, n, event, event->begin.since);
         list_forget_facts(n, event->begin.boot);
         n->is_down = n->is_absent;
@@ -291,6 +308,9 @@ static void add_fencing(incident_list_t *list, struct node_state *n, const struc
         return;
     }
     n->is_down = true;
+    if (n->loss != nullptr && !was_seen_to_go(n)) { /* without a fencing of its own, it has started nothing */
+        n->gone = event;
+    }
     if (n->loss != nullptr && n->loss->fencing == nullptr) {
         n->loss->fencing = event;
         /* the witness of the loss may not have heard of the request */

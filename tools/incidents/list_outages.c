@@ -667,6 +667,18 @@ static void measure_open(incident_list_t *list, struct outage *outage)
     }
 }
 
+static bool meets_tail(const incident_list_t *list, const struct spell *spell)
+{
+    for (unsigned i = 0; i < list->tails->len; i++) {
+        const struct tail *tail = &g_array_index(list->tails, struct tail, i);
+
+        if (tail->at < spell->end && spell->begin < tail->end) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void measure(incident_list_t *list, struct outage *outage)
 {
     outage->first = first_spell(outage)->begin;
@@ -676,11 +688,12 @@ static void measure(incident_list_t *list, struct outage *outage)
         measure_open(list, outage);
     }
     for (unsigned i = 0; i < outage->spells->len; i++) {
-        const struct spell *spell = outage->spells->pdata[i];
+        struct spell *spell = outage->spells->pdata[i];
         bool may_run = (spell->end == 0 && outage->certain == 0) || spell->first_copy != COPY_ENDED;
         bool is_timed =
             spell->to != nullptr && spell->doubt == DOUBT_NONE && spell->first_copy != COPY_RAN_ON;
 
+        spell->is_bound = spell->is_bound || (is_timed && meets_tail(list, spell));
         outage->first = MIN(outage->first, spell->begin); /* two partitions may each have seen one begin */
         outage->recovery = is_timed ? spell->end - spell->begin : UNTIMED;
         outage->seconds += MAX(outage->recovery, 0);

@@ -107,7 +107,6 @@ struct node_state {
     const char *name;
     GPtrArray *places;
     bool is_absent;      /* it has left or was lost, and has not joined since */
-    bool has_left;       /* in order, and it has not joined since */
     bool is_down;        /* it has been fenced, or has booted, since then */
     bool awaits_fencing; /* a stop has failed there since it joined */
     bool is_guest;
@@ -117,6 +116,7 @@ struct node_state {
     bool incident_lasts;    /* it awaits its fencing or its return */
     struct trouble *fenced; /* its latest fencing in that incident, or NULL */
     const struct event *begin, *last, *joined;
+    const struct event *gone; /* with which a peer last saw it go; or NULL */
     const struct event *told; /* it has no recorder, and that of this event watches it; or NULL */
     struct fact_state *facts; /* NULL: it has recorded none */
 };
@@ -131,10 +131,25 @@ struct service_state {
     bool is_clone, is_deleted;
 };
 
+/* A time in which a node may have witnessed more than any record has. */
+struct tail {
+    long long at, end;
+};
+
+/* A record is marked as complete every 10 s, unless the disk is full, hangs or is read-only. */
+constexpr long long UNMARKED_S = 15;
+
+/* From that mark until a peer sees the node go. */
+static inline long long longest_silence(const struct event *gone)
+{
+    return UNMARKED_S + (gone->kind == EVENT_LEFT ? 0 : gone->noticing > 0 ? gone->noticing : QUIET_S);
+}
+
 struct incident_list {
     GStringChunk *texts;
     GPtrArray *events;
     GPtrArray *changes, *gaps, *clusters; /* the events of these kinds */
+    GArray *tails;
     unsigned damaged;
 
     GPtrArray *entries;

@@ -238,6 +238,7 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
     set_if_positive(xml, "last", t->count > 1 ? t->last : 0);
     xml_set(xml, "fact", wording.fact);
     set_if_positive(xml, "asked", t->asked);
+    set_if_positive(xml, "recorded-until", t->kind == OWN_SUDDEN_BOOT ? t->fact.alive : 0);
     set_if_positive(xml, "shutdown", t->shutdown);
     set_if_true(xml, "incomplete", t->incomplete);
     set_if_true(xml, "remote", t->remote);

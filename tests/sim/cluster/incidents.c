@@ -225,6 +225,15 @@ static bool overlaps(const struct host *reader, struct period period, long long 
     return other.from <= period.to && period.from <= other.to;
 }
 
+/* A resource that is no longer configured has no outage when its last copy ends. */
+static bool was_deleted_before(const struct host *reader, const xmlNode *service, struct period outage)
+{
+    const struct period since = {around(reader, event_number(service, "at")).to, outage.from};
+
+    return xml_get_true(service, "deleted") && since.from <= since.to &&
+           !truth_has_start(xml_id(service), since);
+}
+
 static bool has_outage(const struct search *search, const xmlNode *item, const char *name,
                        struct period outage)
 {
@@ -233,16 +242,31 @@ static bool has_outage(const struct search *search, const xmlNode *item, const c
             xml_get(service, "outage") != NULL ? event_number(service, "at") : host_wall(search->reader);
 
         if (same_text(xml_id(service), name) &&
-            overlaps(search->reader, outage, event_number(service, "began"), end)) {
+            (overlaps(search->reader, outage, event_number(service, "began"), end) ||
+             was_deleted_before(search->reader, service, outage))) {
             return true;
         }
     }
     return false;
 }
 
+/* The line of a sudden boot says when that node's record has ended. The service was started there later. */
+static bool has_unrecorded_start(const struct host *reader, const xmlNode *boot, const char *name,
+                                 struct period outage)
+{
+    long long until = event_number(boot, "recorded-until");
+    const struct period tail = {recorders_moment(reader, until), outage.from};
+
+    return until > 0 && overlaps(reader, outage, until, event_number(boot, "at")) &&
+           truth_has_call(host_find(reader->cluster, xml_get(boot, "node")), name, "start", true, tail);
+}
+
 static bool is_gap_of(const struct host *reader, const xmlNode *item, const char *name, struct period outage)
 {
     xml_foreach(hint, item, "trouble") {
+        if (has_unrecorded_start(reader, hint, name, outage)) {
+            return true;
+        }
         if (same_text(xml_get(hint, "fact"), "unnoticed") && same_text(xml_get(hint, "resource"), name) &&
             overlaps(reader, outage, event_number(hint, "at"), event_number(item, "end"))) {
             return true;

@@ -410,6 +410,9 @@ static void see_cluster(struct host *h, struct recorder *r)
 
     r->is_joined = is_connected(h);
     if (based_cib(h) == NULL) {
+        if (exchange_flush(r->exchange) && can_write(h)) { /* as a recorder that ends with Pacemaker */
+            record_disk_sync(&r->disk);
+        }
         return;
     }
     if (!is_connected(h)) {

@@ -299,12 +299,22 @@ def last_events():
         r = leave(running("db").done(100, "a", "db", "stop")).begin(150, "c", "two", since=110)
         return services(r.joined(151, "c").done(200, "a", "db", "start"))
 
-    equal("an outage is an upper bound if nobody saw a node go that has booted in it",
+    equal("an outage is an upper bound if a node's last events in it may be lost",
           [stopped_during_boot(leave) for leave in (
               lambda r: r, lambda r: r.lost(120, "c"), lambda r: r.add("left", 120, node="c"),
-              lambda r: r.lost(120, "c").view("members", 125, "a", witness="c"))],
+              lambda r: r.lost(120, "c").view("members", 121, None, witness="c", members="c").fenced(
+                  122, "c"),
+              lambda r: r.lost(120, "c").view("members", 121, None, witness="c", members="c"),
+              lambda r: r.add("left", 140, node="c"))],
           [["db was down for %s100 s and started again on a" % bound]
-           for bound in ("up to ", "", "", "up to ")])
+           for bound in ("up to ", "", "", "", "up to ", "up to ")])
+    r = running("db").done(500, "a", "db", "stop").done(505, "a", "db", "start")
+    equal("but only if it lies at the end of that node's record",
+          services(r.begin(900, "c", "two", since=110)), ["db was down for 5 s and started again on a"])
+    r = running("www").lost(50, "c", members="b").done(60, "c", "db", "start", clone=True)
+    r.view("members", 61, None, witness="c", members="c").view("members", 90, None, members="a b")
+    equal("a service that an absent node has started goes down with the next ring that lacks the node",
+          [service.get("from") for service in listed(r).iterfind("*/service[@id='db']")], ["c"])
     r = running("db").add("deleted", 105, resource="db").begin(150, "a", "two", since=100)
     equal("a deleted service whose stop is not recorded has the time of its deletion",
           [service.get("at") for service in listed(r).iter("service")], ["105"])

@@ -267,7 +267,10 @@ static bool start_is_not_reported(struct world *c)
     await_state(h, SERVICE_STARTED);
     host_power_off(h, "power fails");
     memset(c->sim->link, 0, sizeof c->sim->link);
-    return lists_pass(c);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(&c->host[0]);
+
+    return expect(c, xml_find_below(list, "service", 3) != NULL, "no outage is listed") && lists_pass(c);
 }
 
 /* The guest has no other host, so no probe finds its service stopped. */
