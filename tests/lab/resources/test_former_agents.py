@@ -74,7 +74,9 @@ class FormerAgents(Fenced):
         calls = self.calls("hung")
         expect(calls[0] == ["stop", self.node.name] and [action for action, _ in calls] == ["stop", "start"],
                self.text("calls"))
-        expect(not self.node.out("ls", "/run/pacemaker-execd").strip(), "a record is left")
+        # The other files hold the values of the active services.
+        left = self.node.out("find", "/run/pacemaker-execd", "-mindepth", "1", "!", "-name", "*.values")
+        expect(not left.strip(), "a record is left: " + left)
 
     def steps(self):
         return [("three nodes run a service", self.set_up),
