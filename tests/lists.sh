@@ -35,7 +35,7 @@ unit_tests() {
 }
 
 script_tests() {
-    chosen -v '^tests/(unit/[^.]*$|lint/|sim/|interop/|fuzz/)'
+    chosen -v '^tests/(unit/[^.]*$|lint/|sim/|interop/)'
 }
 
 # modes SEEDS: so many in each mode of the cluster simulator, and half as many of the longer runs of

@@ -117,6 +117,3 @@ tests_unit_corosync_membership_test_totem_timers_LDFLAGS = $(totem_peers_ldflags
 tests_unit_corosync_membership_test_totem_token_LDADD = $(libtotempeers)
 tests_unit_corosync_membership_test_totem_token_LDFLAGS = $(totem_peers_ldflags)
 endif
-
-# Fuzz targets are built by their script, with clang; a short run is part of the tests
-TESTS += tests/fuzz/run.sh

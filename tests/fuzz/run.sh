@@ -8,7 +8,7 @@
 # A target names its sources in comment lines "fuzz-sources: ..."; each is compiled once for all targets.
 # Inputs worth keeping are in corpus/TARGET; new ones go to a temporary folder, a crashing input to the
 # current one. Speaks TAP. Without Clang 22 every target is skipped.
-# check: full, 200 s: --seconds 2
+# check: rest all-cases, 250 s
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
 seconds=${FUZZ_SECONDS:-5}
