@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest all-cases, 5 s
 """The diagnosis of generated states. Whatever the scheduler leaves stopped or unpromoted has a root cause
 that is not the generic one; nothing that ends stopped is called well or recovering; the order of the status
 does not matter; and each code occurs. TAP. usage: test_diagnosis_states.py [FIRST LAST]"""

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: default, 10 s
+# check: default, 5 s
+# check: rest all-cases, 20 s
 """On generated states, the plan of quorate standby and the what-if analysis agree on every standby. TAP.
 usage: test_one_engine.py [FIRST LAST]"""
 import collections

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: default, 30 s
+# check: default, 15 s
+# check: rest all-cases, 80 s
 """No remedy of the diagnosis or of the advice does harm. Each is typed, with the real tools, into a copy of a
 generated or recorded state. TAP. usage: test_remedies.py [FIRST LAST]"""
 import collections
