@@ -12,7 +12,7 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 TESTS += tests/faults/test_shown.py tests/faults/test_linter.py
 TESTS += tests/conformance/simulated.py tests/conformance/enumerated.py tests/conformance/shared_faults.py
 TESTS += tests/conformance/second_reader.py
-TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_lab_root.py tests/unit/test_configure.sh \
+TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_lab_root.py \
 	tests/unit/test_make_targets.py tests/unit/test_hardening.sh tests/cores/test_bugs.py
 
 # For clangd, which looks for it in a folder named build, and for tests/lint/check-lint.py

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # configure's options for other distributions reach the units, the settings, the man pages and the compiler.
 # What is too old is refused. No program is built.
-# check: default, 30 s
+# check: rest long, 50 s
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
 top=$top_srcdir
