@@ -1,4 +1,5 @@
-# check: full lab, 150 s
+# check: full lab, 100 s: --mix 0
+# check: rest long-lab, 170 s
 """Remote nodes: hosts without corosync whose executor the cluster reaches over TLS, ours and Debian's mixed
 (TAP)."""
 import os

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: full lab, 250 s: --steps 5
+# check: full lab, 190 s: --steps 5 --only '^(?!stack_restarted|started_by_hand_without)'
+# check: rest long-lab, 330 s: --steps 5
 """Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
 (TAP, one test for each seed). tests/twin/README.md describes it.
 
