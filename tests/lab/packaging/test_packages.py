@@ -1,4 +1,4 @@
-# check: full lab, 260 s: --until 'pcs works with it'
+# check: full lab, 90 s: --until 'find nothing to do'
 """Debian packages of this source on bare hosts: what apt, crmsh, pcs and sbd make of them, an upgrade while
 the cluster runs, to Debian's packages and back with the same configuration (TAP).
 
