@@ -1,4 +1,5 @@
-"""The demonstration `./demo` runs: three hosts, one web service, a plan, a refusal and a power failure."""
+"""The demonstration `./demo` runs: three hosts, one web service, a plan, a refusal, a crash of the web
+server and a power failure."""
 import argparse
 import os
 import sys
@@ -69,6 +70,20 @@ def plan_and_refusal(host):
     show(host, REFUSED, "quorate move vip node2 --yes")
 
 
+def crash(c, host):
+    title("Crash of the web server: kill -KILL $(pidof apache2) on " + host.name)
+    c.wait_rest()
+    servers = host.pids("apache2")
+    with Progress("asking for the page until a new server answers"):
+        begin = time.monotonic()
+        host.run("kill", "-KILL", *map(str, servers))
+        L.wait_until(lambda: c.page() == host.name, 60, "the page from a new web server", interval=0.02)
+        seconds = time.monotonic() - begin
+    print("   a client gets the page again %.1f s after the crash" % seconds)
+    c.wait_rest()
+    indent(c.mon(host))
+
+
 def scenario(c):
     one, two, three = c.hosts
     title("Start: systemctl start corosync pacemaker")
@@ -87,6 +102,7 @@ def scenario(c):
     print("   curl http://%s/  ->  served by %s (it prefers node1)" % (cluster.VIP, c.page()))
     if os.path.exists(two.path("/usr/sbin/quorate")):       # upstream's stack has no such command
         plan_and_refusal(two)
+    crash(c, one)
 
     title("Power failure of node1")
     with Progress("waiting for the page from another host"):
