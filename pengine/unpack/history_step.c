@@ -330,6 +330,7 @@ static void pending(struct evaluation *e, const struct history_entry *op)
     }
     if (op->task == TASK_START) {
         e->r->start_pending = true;
+        e->last_sound = false; /* the start has replaced the stop, so an old monitor may precede it */
         set_active(e->r);
     } else if (op->task == TASK_PROMOTE) {
         e->r->role = ROLE_PROMOTED;

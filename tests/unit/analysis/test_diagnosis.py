@@ -360,6 +360,11 @@ def second_lines():
         cluster(TWO, dummy("vip"), location("vip", "b", 100),
                 running={"a": cibs.ran("vip", "start", rc=193, status=-1, call=-1)}), "vip",
         "vip is down: it is being started on a.", "It counts as running as soon as its start has begun.")
+    restarts = (cibs.entry("vip", "monitor", call=3, interval=10000) +
+                cibs.entry("vip", "start", rc=193, status=-1, call=-1, transition=2))
+    equal("the monitor from before a restart does not show that the new start has ended",
+          second(cluster(TWO, dummy("vip"), running={"a": cibs.history("vip", restarts)}), "vip"),
+          "vip is down: it is being started on a.")
     notified = clone("db-clone", dummy("db"), promotable="true", notify="true")
     text = cluster(TWO, notified + dummy("vip"),
                    order("db-clone", "vip", first_action="promote", then_action="start"), running=replicas)
