@@ -221,7 +221,8 @@ static bool is_changing(const pe_rsc *r)
 }
 
 /* A pending operation replaces the last result, so the role may be an earlier or a later one. And what has an
- * erased history counts as stopped until it is probed. */
+ * erased history counts as stopped until it is probed. A service that has failed keeps its place until its
+ * stop, but does not run there. */
 static void note_places(progress_t *p, pe_sched *s)
 {
     enum request request = plan_step(p->plan, p->step)->request;
@@ -235,6 +236,11 @@ static void note_places(progress_t *p, pe_sched *s)
             continue;
         }
         struct places places = places_of(r, s);
+
+        if (places.v->len > 0 && !serves(r)) {
+            places_free(&places);
+            continue;
+        }
         char *text = places_text(&places);
 
         if (!same_text(text, text_or(g_hash_table_lookup(p->places, r->id), "stopped"))) {

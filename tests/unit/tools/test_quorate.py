@@ -336,6 +336,9 @@ def progress_lines():
                (db("stop", as_primary, **pending), db("stop", call=9)), (db("stop"), db("stop"))),
           ["db-clone is stopped"])
     absent = cibs.ran("web", "monitor", rc=7, expected=7)
+    equal("a service whose start has failed is not said to run",
+          told("start", "web", WEB, (absent, absent), (cibs.ran("web", "start", rc=1), absent)),
+          ["web failed to start on alpha (error)"])
     failure = cibs.entry("web", "monitor", call=3, rc=7, interval=10000, id="web_last_failure_0")
     equal("an erased history is not taken for a stop",
           told("cleanup", "web", WEB, (cibs.history("web", failure + cibs.entry("web", "start")), absent),
