@@ -14,10 +14,13 @@ that differ from the branch's upstream; with --analyse-briefly it follows fewer 
 import argparse
 import functools
 import hashlib
+import json
+import math
 import os
 import re
 import subprocess
 import sys
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 import linters
@@ -25,7 +28,10 @@ from lib import tap, tree
 from tracked import changed, tracked
 
 PASSED = os.path.join(tree.BUILD, "lint-passed")
-SETTINGS = [".clang-format", ".clang-tidy", "tests/lint/check-lint.py"]
+SCRATCH = tempfile.TemporaryDirectory()
+COMMON_HEADERS = "tests/common_headers.h"
+SETTINGS = [".clang-format", ".clang-tidy", "tests/lint/check-lint.py", COMMON_HEADERS]
+BATCH = 16      # sources for one run of clang-tidy
 INCLUDE = re.compile(rb'(?m)^#include ["<](\S+)[">]')
 SHELL_LIBRARIES = ["tests/lib/tap.sh", "tests/prepare.sh", "tests/lists.sh"]
 EXEMPT = "tests/lint/check-lint.exempt"
@@ -67,6 +73,17 @@ def update_database():
     """For clang-tidy. A source that the build does not compile gets the flags of a similar one."""
     subprocess.run(["env", "-u", "MAKEFLAGS", "make", "-s", "-C", tree.BUILD, "compile_commands.json"],
                    stdout=subprocess.DEVNULL, check=True)
+
+
+def precompile():
+    """Options for clang-tidy, which otherwise spends a third of its time on the same headers. A source's own
+    flags differ from those used here in nothing that these headers declare, so they are not compared."""
+    with open(os.path.join(tree.BUILD, "compile_commands.json"), encoding="utf-8") as file:
+        usual = min((entry["arguments"] for entry in json.load(file)), key=len)
+    made = os.path.join(SCRATCH.name, "common_headers.pch")
+    subprocess.run([*linters.installed("clang-22"), *usual[1:-1], "-w", tree.source(COMMON_HEADERS),
+                    "-o", made], cwd=tree.BUILD, check=True)
+    return ["--extra-arg=" + word for word in ("-include-pch", made, "-Xclang", "-fno-validate-pch")]
 
 
 @functools.cache
@@ -119,7 +136,9 @@ def runs_of(tool, options, names, inputs):
     marks = {name: path for name, path in marks.items() if not os.path.exists(path)}
     if marks and tool == "clang-tidy-22":
         update_database()
-        return [(command, {name: path}) for name, path in marks.items()]
+        command, left = command + precompile(), list(marks.items())
+        count = max(math.ceil(len(left) / BATCH), min(len(left), os.cpu_count()))
+        return [(command, dict(left[first::count])) for first in range(count)]
     return [(command, marks)] if marks else []
 
 
