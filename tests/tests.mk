@@ -25,9 +25,20 @@ quickcheck: all
 	@PYTHON='$(PYTHON)' $(srcdir)/tests/quickcheck.sh $(TESTS)
 .PHONY: quickcheck
 
+# GCC takes from this folder the form that suits a source's flags, or else reads the header. Clang would fail.
+precompiled = tests/common_headers.h.gch
+with_precompiled = $(if $(findstring clang,$(CC)),,-include tests/common_headers.h -fpch-deps)
+# With -MD it remembers the files that it has read, so that the objects still depend on them.
+precompile_as = $(COMPILE) -MD -MF /dev/null -c $(srcdir)/tests/common_headers.h -o
+precompile: $(BUILT_SOURCES)
+	@rm -rf $(precompiled) && $(MKDIR_P) $(precompiled)
+	$(AM_V_GEN)$(precompile_as) $(precompiled)/product
+	$(AM_V_at)$(precompile_as) $(precompiled)/unit-tests -O0
+.PHONY: precompile
+
 # What ./check runs under the sanitizers: the test programs, which read the schemas, and corosync with its tools
-for-sanitizers: $(BUILT_SOURCES)
-	@$(MAKE) $(AM_MAKEFLAGS) $(check_PROGRAMS) $(schema_files) \
+for-sanitizers: $(BUILT_SOURCES) $(if $(with_precompiled),precompile)
+	@$(MAKE) $(AM_MAKEFLAGS) CPPFLAGS='$(CPPFLAGS) $(with_precompiled)' $(check_PROGRAMS) $(schema_files) \
 	    $(filter corosync/% tools/corosync%,$(sbin_PROGRAMS) $(nodist_bin_SCRIPTS))
 .PHONY: for-sanitizers
 
