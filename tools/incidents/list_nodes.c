@@ -311,8 +311,8 @@ static void add_fencing(incident_list_t *list, struct node_state *n, const struc
     if (n->loss != nullptr && !was_seen_to_go(n)) { /* without a fencing of its own, it has started nothing */
         n->gone = event;
     }
-    if (n->loss != nullptr && n->loss->fencing == nullptr) {
-        n->loss->fencing = event;
+    if (n->loss != nullptr) {
+        n->loss->fencing = n->loss->fencing != nullptr ? n->loss->fencing : event;
         /* the witness of the loss may not have heard of the request */
         n->loss->trouble->incomplete |=
             n->loss->trouble->kind == TROUBLE_LOST && f->asked > 0 && f->asked < n->loss->event->at;

@@ -325,6 +325,9 @@ def last_events():
     equal("a node that has asked for its own fencing may have been fenced before its loss",
           [told("*/trouble[@kind='lost']", running("db").fact(95, "a", kind).lost(100, "a"))
            for kind in ("own-fencing-asked", "token-lost")], [["a was lost or fenced"], ["a was lost"]])
+    equal("or one with an earlier request that was merged",
+          told("*/trouble[@kind='lost']", running("db").lost(100, "a").fenced(103, "a", 102).fenced(
+              103, "a", 60, client="stonith_admin.1")), ["a was lost or fenced"])
     equal("and so may one whose fencing the witness had asked for",
           [told("*/trouble[@kind='lost']",
                 running("db").fact(95, "b", "fencing-asked", text=target).lost(100, "a")) for target in "ac"],
