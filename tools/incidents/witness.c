@@ -157,7 +157,7 @@ static xmlNode *place_event_new(const witness_t *w, const char *kind, long long 
     xml_set_int(event, "call", place->call);
     set_if_true(event, "device", place->is_device);
     set_if_true(event, "remote", n->remote);
-    set_if_true(event, "guest", n->remote && !g_hash_table_contains(w->configured, n->name));
+    set_if_true(event, "guest", witness_is_guest(w, n));
     set_if_true(event, "orphan", is_orphan(w, resource));
     set_if_true(event, "told", place->via != w->own);
     if (is_clone(w, resource)) {
@@ -369,7 +369,16 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     return x->node == y->node ? (x->call > y->call) - (x->call < y->call) : (x->at > y->at) - (x->at < y->at);
 }
 
-/* A history of which the witness has seen no result. What is older than the boot is of an earlier life. */
+/* Of this node, or of a guest that it has hosted. */
+static bool is_of_earlier_boot(const witness_t *w, const struct result *r)
+{
+    bool is_own_guest = w->own != nullptr && witness_is_guest(w, r->node) &&
+                        same_text(xml_get(r->op, "on_node"), w->own->name);
+
+    return (r->node == w->own || is_own_guest) && r->at < w->setup.booted;
+}
+
+/* A history of which the witness has seen no result. */
 static void take_state(witness_t *w, struct node *n, const xmlNode *history)
 {
     g_autoptr(GArray) results = g_array_new(FALSE, FALSE, sizeof(struct result));
@@ -377,7 +386,7 @@ static void take_state(witness_t *w, struct node *n, const xmlNode *history)
     xml_foreach(op, history, "lrm_rsc_op") {
         struct result r = result_of(w, n, op);
 
-        if (has_ended(op) && (n != w->own || r.at >= w->setup.booted)) {
+        if (has_ended(op) && !is_of_earlier_boot(w, &r)) {
             g_array_append_val(results, r);
         }
     }

@@ -190,6 +190,24 @@ static void write_loss(witness_t *w, const struct node *n, bool is_written_off)
     witness_emit(w, event);
 }
 
+static gboolean is_via(gpointer resource, gpointer place, gpointer host)
+{
+    return ((const struct place *)place)->via == host;
+}
+
+/* The status keeps a guest's history until the guest counts as fenced. */
+static void forget_guests(const witness_t *w, struct node *host)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, w->nodes); g_hash_table_iter_next(&iter, NULL, &value);) {
+        if (witness_is_guest(w, value)) {
+            g_hash_table_foreach_remove(((struct node *)value)->places, is_via, host);
+        }
+    }
+}
+
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
 static void node_gone(witness_t *w, struct node *n, bool may_go)
 {
@@ -206,6 +224,7 @@ static void node_gone(witness_t *w, struct node *n, bool may_go)
     n->shutdown = in_order ? 0 : n->shutdown;
     w->fencing_likely = w->fencing_likely || !in_order;
     g_hash_table_remove_all(n->places);
+    forget_guests(w, n);
 }
 
 /* Whether it is a loss that the ring confirms, a fencing or a shutdown. Else the CIB has the view of another

@@ -56,6 +56,11 @@ struct witness {
     bool fencing_likely, cluster_told, states_due, members_due;
 };
 
+static inline bool witness_is_guest(const witness_t *w, const struct node *n)
+{
+    return n->remote && !g_hash_table_contains(w->configured, n->name);
+}
+
 /* ---- witness.c ---- */
 
 /* Adds the node if it is new. */

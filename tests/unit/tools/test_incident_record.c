@@ -302,6 +302,38 @@ static void test_start_of_a_failed_resource_without_a_stop_is_a_reload(void **st
     assert_non_null(xml_find(t.events, "done", "task", "reload"));
 }
 
+static void add_guest_of_a(void)
+{
+    xml_add_taken(
+        xml_first(t.cib, "status"),
+        xml_parse("<node_state id='g' uname='g' remote_node='true' in_ccm='true'><lrm id='g'>"
+                  "<lrm_resources>" DB(OP_WITH("start", 1, 0, 10, "on_node='a'")) "</lrm_resources>"
+                                                                                  "</lrm></node_state>",
+                  NULL));
+}
+
+static void test_guest_is_not_stated_after_the_boot_of_its_host(void **state)
+{
+    add_guest_of_a();
+    for (long long booted = 20; booted >= 0; booted -= 20) {
+        witness_free(
+            witness_new(&(struct witness_setup){note, .arg = t.told, "a", 1, .booted = booted}, t.cib, 60));
+        assert_int_equal(xml_find(t.events, "holds", "node", "g") != NULL, booted == 0);
+    }
+}
+
+static void test_guest_is_not_stated_after_the_loss_of_its_host(void **state)
+{
+    add_guest_of_a();
+    witness_as(2, 1);
+    witness_see_ring(t.witness, both + 1, 1, 70);
+    see_a_absent();
+    witness_see_ring(t.witness, both, 2, 80);
+    g_string_truncate(t.told, 0);
+    patch("create", "/cib/status", "<tickets/>");
+    expect_told("members - 100;");
+}
+
 /* As the recorder passes them on. */
 static void take_facts(void)
 {
@@ -657,6 +689,8 @@ int main(void)
         TEST(test_loss_has_the_time_at_which_the_ring_dropped_the_node),
         TEST(test_node_whose_fencing_came_first_is_not_lost),
         TEST(test_view_of_another_partition_is_no_loss),
+        TEST(test_guest_is_not_stated_after_the_boot_of_its_host),
+        TEST(test_guest_is_not_stated_after_the_loss_of_its_host),
         TEST(test_fencing_of_a_node_that_the_status_lacks_is_noted),
         TEST(test_versions_do_not_count_after_the_dc_was_out_of_the_ring),
         TEST(test_start_of_a_failed_resource_without_a_stop_is_a_reload),
