@@ -355,7 +355,7 @@ static void end_guest(incident_list_t *list, const struct place *connection, con
 
 /* An instance goes some time before corosync misses its node, or a monitor fails. If the other instances have
  * started only since then, none may have run in between. */
-static void note_unnoticed_time(const struct place *lost, const struct step *step)
+static void note_unnoticed_time(incident_list_t *list, const struct place *lost, const struct step *step)
 {
     long long since = step->loss != nullptr ? step->loss->since : 0;
     long long gone = MAX(earliest(since, step->at - step->event->noticing - 1), lost->well);
@@ -367,9 +367,11 @@ static void note_unnoticed_time(const struct place *lost, const struct step *ste
             return;
         }
     }
-    entry_add(step->entry, &(struct trouble){HINT_UNNOTICED, gone, lost->node->name, lost->resource,
-                                             .event = step->event});
-    g_hash_table_add(step->entry->named, (gpointer)lost->resource);
+    struct entry *e = step->entry != nullptr ? step->entry : list_take_unseen(list, lost->node, step->event);
+
+    entry_add(
+        e, &(struct trouble){HINT_UNNOTICED, gone, lost->node->name, lost->resource, .event = step->event});
+    g_hash_table_add(e->named, (gpointer)lost->resource);
 }
 
 /* ---- operations ---- */
@@ -422,7 +424,9 @@ static void end_elsewhere(incident_list_t *list, const struct place *here, const
 
     for (unsigned i = 0; i < here->service->places->len; i++) {
         struct place *place = here->service->places->pdata[i];
-        bool has_ended = (is_only_copy && place->node->is_absent) || (is_alone && place->is_unconfirmed);
+        bool has_gone = place->node->is_absent ||
+                        (place->node->is_guest && list_service(list, place->node->name)->count[STARTED] == 0);
+        bool has_ended = (is_only_copy && has_gone) || (is_alone && place->is_unconfirmed);
 
         if (place != here && has_ended) {
             end_unseen(list, place,
@@ -466,7 +470,7 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
 
     set_role(list, place, op->role, &step);
     if (was_active && event->noticing > 0 && op->role == STOPPED && place->service->count[STARTED] > 0) {
-        note_unnoticed_time(place, &step);
+        note_unnoticed_time(list, place, &step);
     }
     settle_first_copy(place, failed || is_start(event)       ? STOPPED
                              : same_text(op->task, "demote") ? PROMOTED
@@ -576,7 +580,7 @@ void list_apply_loss(incident_list_t *list, struct node_state *n)
         if (was_active && place->service->count[STARTED] == 0) {
             end_guest(list, place, &step);
         } else if (was_active) {
-            note_unnoticed_time(place, &step);
+            note_unnoticed_time(list, place, &step);
         }
     }
 }
@@ -633,6 +637,8 @@ void list_apply_unseen_end(incident_list_t *list, struct node_state *n, const st
         }
         if (role != STOPPED && place->service->count[STARTED] == 0) {
             end_guest(list, place, &step);
+        } else if (role != STOPPED) {
+            note_unnoticed_time(list, place, &step);
         }
         if (is_certain) {
             place->service->fenced_at =

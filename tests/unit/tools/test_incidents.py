@@ -345,7 +345,13 @@ def clones():
            for at in (995, 985)],
           [["db may have been down in the gap before the loss of a was noticed, since its other instances "
             "had only just started"], []])
-    equal("or while a failure was",
+    r = running("www").holds(12, "c", "db", clone=True).done(120, "b", "db", "start", clone=True)
+    equal("or after the record of a node has ended, which nobody saw go",
+          [len(told("*/trouble[@fact='unnoticed']", r.begin(150, "c", "two", since=110)))], [1])
+    r = running("g").add("holds", 12, "a", node="g", resource="db", role="started", remote=True, guest=True)
+    equal("a service that starts elsewhere has been down, if its guest has gone with a node that left",
+          entries(r.add("left", 100, node="a").done(110, "b", "db", "start")), [("activity", ["db"])])
+    equal("a clone may have been down while a failure was unnoticed",
           [told("*/trouble[@fact='unnoticed']", running("www").holds(12, "a", "db", clone=True).done(
               at, "b", "db", "start", clone=True, others=True).failed(
                   1000, "a", "db", clone=True, others=True, unnoticed=10))
