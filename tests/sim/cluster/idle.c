@@ -206,22 +206,22 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
     return false;
 }
 
-/* The last graph had the same stop of a numbered instance, which still runs. The node also knows the
- * resource by its plain name, and that one got the stop. */
+/* The last graph had the stop of a numbered instance, which still runs. The node also knows the resource by
+ * its plain name, and that one got the stop. The work is for that resource on that node. */
 static bool stops_former_instance(const xmlNode *graph, struct host *target, const xmlNode *work)
 {
-    const xmlNode *rsc = xml_first(work, "primitive");
-    const char *instance = xml_get(rsc, "long-id");
+    const char *plain = xml_id(xml_first(work, "primitive"));
 
-    if (target == NULL || instance == NULL || !same_text(xml_get(work, "operation"), "stop") ||
-        !service_active(service_find(target, instance)) || service_find(target, xml_id(rsc)) == NULL) {
+    if (target == NULL || plain == NULL || service_find(target, plain) == NULL) {
         return false;
     }
     xml_foreach(synapse, graph, "synapse") {
-        const xmlNode *action = action_of(synapse);
+        const xmlNode *action = action_of(synapse), *rsc = xml_first(action, "primitive");
+        const char *instance = xml_get(rsc, "long-id");
 
-        if (same_text(xml_get(action, "operation_key"), xml_get(work, "operation_key")) &&
-            same_text(xml_get(action, "on_node"), target->name)) {
+        if (same_text(xml_get(action, "operation"), "stop") && same_text(xml_id(rsc), plain) &&
+            same_text(xml_get(action, "on_node"), target->name) && instance != NULL &&
+            service_active(service_find(target, instance))) {
             return true;
         }
     }
@@ -301,11 +301,21 @@ static bool only_rebalances(const struct host *dc, const pe_sched *s)
            next.active == last.active && next.promoted == last.promoted;
 }
 
+/* The node has got that order, and its controller waits for a pending operation. */
+static bool repeats_shutdown(struct host *dc, const xmlNode *work)
+{
+    struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
+
+    return same_text(xml_get(work, "operation"), "do_shutdown") && target != NULL &&
+           controld_core(target) != NULL && same_text(crmd_state_name(controld_core(target)), "S_STOPPING");
+}
+
 /* A failed stop without fencing blocks what the resource needs, and a resource without stickiness may move at
  * any decision. Neither is owed one. */
 static bool may_wait(struct host *dc, const pe_sched *s)
 {
-    return was_blocked_by_failed_stop(dc, s, first_work(s)) || only_rebalances(dc, s);
+    return was_blocked_by_failed_stop(dc, s, first_work(s)) || only_rebalances(dc, s) ||
+           repeats_shutdown(dc, first_work(s));
 }
 
 /* ---- the checks ---- */
