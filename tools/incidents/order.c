@@ -278,6 +278,26 @@ static void void_wrong_views(const GPtrArray *events)
     }
 }
 
+/* With two_node, the loser of a split has quorum too. That counts no more than its loss of the winner. */
+static void void_wrong_rings(const GPtrArray *events)
+{
+    g_autoptr(GHashTable) wrong = g_hash_table_new(g_str_hash, g_str_equal); /* the loss, by its witness */
+
+    for (unsigned i = 0; i < events->len; i++) {
+        struct event *event = event_at(events, i);
+        bool is_ring = event->kind == EVENT_MEMBERS && !event->is_plain;
+        const struct event *loss = is_ring ? g_hash_table_lookup(wrong, event->witness) : nullptr;
+
+        if (event->kind == EVENT_LOST && event->is_void && !event->remote) {
+            g_hash_table_insert(wrong, (gpointer)event->witness, event);
+        } else if (loss != nullptr && !has_word(event->members, loss->node)) {
+            event->quorum = false;
+        } else if (loss != nullptr || event->kind == EVENT_BEGIN) {
+            g_hash_table_remove(wrong, event->witness);
+        }
+    }
+}
+
 /* ---- gaps ---- */
 
 /* Of one witness, from its EVENT_BEGIN on. The times are seconds of ticks. */
@@ -368,5 +388,6 @@ void events_order(GPtrArray *events)
     void_repetitions(events);
     join_reasons(events);
     void_wrong_views(events);
+    void_wrong_rings(events);
     find_gaps(events);
 }

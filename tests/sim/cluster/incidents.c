@@ -184,6 +184,34 @@ static void check_times(struct host *reader, const xmlNode *service)
     }
 }
 
+struct lapse {
+    const char *name;
+    struct period period;
+    bool is_true;
+};
+
+static void find_lapse(const char *name, struct period outage, void *arg)
+{
+    struct lapse *lapse = arg;
+
+    lapse->is_true |=
+        same_text(name, lapse->name) && outage.from <= lapse->period.to && lapse->period.from <= outage.to;
+}
+
+/* Of a service that came back without a start, although nobody saw it go. */
+static void check_unseen(struct host *reader, const xmlNode *service)
+{
+    const struct host *from = host_find(reader->cluster, xml_get(service, "from"));
+    long long began = event_number(service, "began"), at = event_number(service, "at");
+    struct lapse lapse = {xml_id(service), .period = period_of(reader, began - ROUNDING_S, at + ROUNDING_S)};
+
+    truth_each_outage(find_lapse, &lapse);
+    if (!lapse.is_true && from != NULL && !truth_has_mishap(from, MISHAP_FENCED, lapse.period) &&
+        xml_find(service->parent, "trouble", "node", from->name) == NULL) {
+        refute(reader, service, "the service has run all the time, and its node had no trouble");
+    }
+}
+
 static void check_outage(struct host *reader, const xmlNode *service)
 {
     struct period period = period_of(reader, event_number(service, "began"), event_number(service, "at"));
@@ -194,6 +222,10 @@ static void check_outage(struct host *reader, const xmlNode *service)
     check_times(reader, service);
     if (xml_get(service, "to") == NULL) {
         return;
+    }
+    if (xml_get_true(service, "unseen") && xml_get_true(service, "resumed") &&
+        reader->cluster->plan.fencing) {
+        check_unseen(reader, service);
     }
     statements_count(OF_DURATIONS, xml_get(service, "recovery") == NULL);
     if (!xml_get_true(service->parent, "planned")) {
