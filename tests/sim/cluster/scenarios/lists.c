@@ -12,6 +12,10 @@ static const struct plan switched = {.fencing = true, .singles = 1, .no_quorum_p
 static const struct plan unfenced_guest = {.singles = 1, .no_quorum_policy = "stop", .guest = true};
 static const struct plan unfenced_remote = {.singles = 1, .no_quorum_policy = "stop", .remote = true};
 static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
+static const struct fence_plan first_wins = {
+    .devices = {{.id = "Fencing", .params = "pcmk_delay_base=node1:10s"}}};
+static const struct plan delayed = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .fence = &first_wins};
 static const struct plan with_storage = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .fence = &storage};
 
@@ -309,6 +313,18 @@ static bool started_while_away(struct world *c)
     return expect(c, xml_get(service, "recovery") != NULL, "the start is not listed") && lists_pass(c);
 }
 
+static bool split_of_two(struct world *c)
+{
+    struct host *h = &c->host[0];
+    uint32_t boot = h->boot;
+
+    watch_with_service_on(c, h);
+    isolate(h);
+    seconds(c, 20);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return expect(c, h->boot == boot && c->fencings > 0, "the other node has won") && lists_pass(c);
+}
+
 /* With the seed 5, the last node has no recorder. */
 static bool last_recorder_of_partition_dies(struct world *c)
 {
@@ -354,5 +370,7 @@ const struct scenario lists_scenarios[] = {
      "a node that was down lists the start of a service on a node where a probe had once found it"},
     {"lists/last-recorder-of-partition", 5, 3, &unfenced, last_recorder_of_partition_dies,
      "the list has a gap for a node without a recorder, after its partition has lost the last one"},
+    {"lists/split-of-two", 1, 2, &delayed, split_of_two,
+     "the services of the node that wins a fence race are not listed as down"},
     {0},
 };
