@@ -281,6 +281,13 @@ static void see_node(witness_t *w, const xmlNode *state)
     } else if (present && !is_outside && same_text(xml_get(state, "join"), "down")) {
         n->dropped = 0; /* it has come back before a DC could note its loss */
     }
+    bool has_joined = same_text(xml_get(state, "join"), "member");
+
+    /* a node that boots before corosync misses it is never absent */
+    if (has_joined && !n->has_joined && !n->is_being_fenced) {
+        n->threat = (struct threat){};
+    }
+    n->has_joined = has_joined;
     n->known = true;
     n->present = present;
     n->leaving = leaving;

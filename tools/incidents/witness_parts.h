@@ -27,6 +27,7 @@ struct node {
     char *name;
     uint32_t id; /* 0: a remote node */
     bool known, present, leaving, remote;
+    bool has_joined;    /* its DC, by the CIB */
     long long joined;   /* when it was last seen to return; 0: never */
     long long shutdown; /* when it asked for that; 0: it has not since it joined */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */

@@ -302,6 +302,22 @@ static void test_start_of_a_failed_resource_without_a_stop_is_a_reload(void **st
     assert_non_null(xml_find(t.events, "done", "task", "reload"));
 }
 
+static void test_fencing_is_over_when_its_target_has_joined_again(void **state)
+{
+    xmlNode *a = xml_find(xml_first(t.cib, "status"), "node_state", "id", "1");
+
+    fence_a(0, 61);
+    fence_a(65, 65);
+    xml_set(a, "join", "down");
+    patch("create", "/cib/status", "<one/>");
+    xml_set(a, "join", "member");
+    patch("create", "/cib/status", "<two/>");
+    g_string_truncate(t.told, 0);
+    witness_see_ring(t.witness, both + 1, 1, 90);
+    see_a_absent();
+    expect_told("lost a 90;members - 100;");
+}
+
 static void add_guest_of_a(void)
 {
     xml_add_taken(
@@ -689,6 +705,7 @@ int main(void)
         TEST(test_loss_has_the_time_at_which_the_ring_dropped_the_node),
         TEST(test_node_whose_fencing_came_first_is_not_lost),
         TEST(test_view_of_another_partition_is_no_loss),
+        TEST(test_fencing_is_over_when_its_target_has_joined_again),
         TEST(test_guest_is_not_stated_after_the_boot_of_its_host),
         TEST(test_guest_is_not_stated_after_the_loss_of_its_host),
         TEST(test_fencing_of_a_node_that_the_status_lacks_is_noted),

@@ -13,7 +13,7 @@ static const struct plan unfenced_guest = {.singles = 1, .no_quorum_policy = "st
 static const struct plan unfenced_remote = {.singles = 1, .no_quorum_policy = "stop", .remote = true};
 static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
 static const struct fence_plan first_wins = {
-    .devices = {{.id = "Fencing", .params = "pcmk_delay_base=node1:10s"}}};
+    .devices = {{.id = "Fencing", .params = "pcmk_delay_base=node1:25s;node2:12s"}}};
 static const struct plan delayed = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .fence = &first_wins};
 static const struct plan with_storage = {
@@ -319,8 +319,10 @@ static bool split_of_two(struct world *c)
     uint32_t boot = h->boot;
 
     watch_with_service_on(c, h);
+    admin_standby(h, "node2", false); /* a witness writes its ring with the first change of the CIB */
+    seconds(c, 10);
     isolate(h);
-    seconds(c, 20);
+    seconds(c, 22);
     memset(c->sim->link, 0, sizeof c->sim->link);
     return expect(c, h->boot == boot && c->fencings > 0, "the other node has won") && lists_pass(c);
 }
