@@ -35,6 +35,13 @@ class Subcommands(planned.Planned):
     def __init__(self, third, build):
         super().__init__(["ours+shells", "ours", third, "ours"], build, "t-quorate-" + third[-1])
 
+    def start_members(self):
+        """Any node can win the first election, so upstream's runs alone until it is the DC."""
+        if self.three.stack != "ours":
+            self.c.start_stack([self.three])
+            L.wait_until(lambda: self.c.online(self.three), 120, "upstream's node to become the DC")
+        super().start_members()
+
     def form(self):
         key = os.urandom(256)
         self.spare[0].boot()

@@ -50,9 +50,12 @@ class Fenced:
     def down(self):
         self.lab.down()
 
+    def start_members(self):
+        self.c.start_stack(self.c.hosts)
+
     def start(self, resources, **more):
         self.c.boot()
-        self.c.start_stack(self.c.hosts)
+        self.start_members()
         self.c.wait_complete()
         one = self.c.hosts[0]
         one.write("/root/fencing.xml", configuration(resources, **more))
