@@ -219,6 +219,16 @@ static bool was_source_found_empty(const struct migration *m)
            entry_shows(&last) == SHOWS_STOPPED;
 }
 
+/* That probe can also find the resource, which a failed migration back to the source has left there. */
+static bool was_source_found_active(const struct migration *m)
+{
+    const struct history_entry last = pe_latest_entry(m->e->history);
+    int departed = m->departure->transition;
+
+    return departed >= 0 && last.transition > departed && last.task == TASK_MONITOR &&
+           last.interval_ms == 0 && has_returned(&last, OCF_OK);
+}
+
 /* ---- the other node ---- */
 
 static const char *other_name(const struct migration *m)
@@ -266,9 +276,10 @@ static enum migration_state read_migration(const struct migration *m)
     const pe_node *target = other_node(m);
     bool arrival_has_ended = m->arrival != NULL && m->arrival->status != EXEC_PENDING;
 
-    /* 4. The arrival has succeeded. */
+    /* 4. The arrival has succeeded. If the resource is back on the source by now, a stop alone would end it
+     *    while it counts as started, so it is recovered. */
     if (has_returned(m->arrival, OCF_OK)) {
-        return MIGRATION_ARRIVED;
+        return other_has_gone_on && was_source_found_active(m) ? MIGRATION_LOST : MIGRATION_ARRIVED;
     }
     /* 5. The target has no history, so the resource may run there or nowhere. Its probe will show which. */
     if (is_online(target) && !other_is_known && !arrival_has_ended) {
