@@ -26,6 +26,8 @@ GUEST = "primitive vm remote-node=guest allow-migrate=true; node guest remote_no
 WEB_IS_FOUND = "web@a probe=0; web@b probe; prefer web a; "
 FAILED_MIGRATION = ("primitive vm allow-migrate=true failure-timeout=60; vm@b probe last-rc-change=50; "
                     "vm@a start last-rc-change=60, migrate_to=1 to=b ")
+UNPROBED_GROUP = ("primitive db; db@a start, monitor=7; db@b probe; prefer db a; group g; "
+                  "primitive web in g; primitive ip in g; web@b probe; ip@b probe; rsc_order first=db then=g")
 FOUND_CONNECTION = "probe=0 op-digest=1dbaa1569a09b2a43b8d2b8037a48749"
 
 CASES = [
@@ -118,12 +120,22 @@ CASES = [
      PROBED + "clone dbs; primitive db in dbs; db@a start; primitive web; web@b start; prefer web b; "
      "rsc_order first=dbs then=web",
      "start db b; stop web b"),
+    ("a further instance restarts a group on its node",
+     PROBED + "clone dbs; primitive db in dbs; db@a start; group g; primitive web in g; web@b start; "
+     "prefer g b; rsc_order first=dbs then=g",
+     "start db b; stop web b"),
     ("[restart-of-promoted] a further instance starts",
      ON_PROMOTED + "clone ips; primitive ip in ips; ip@a start; rsc_order first=ips then=cl",
      "demote db a; stop db a; no promote db a; no stop web a"),
     ("[restart-of-promoted] a resource moves",
      ON_PROMOTED + "db@b start; primitive ip; ip@a start; prefer ip b; rsc_order first=ip then=cl",
      "demote db a; stop db a; no promote db a; no stop web a"),
+    ("[restart-of-promoted] a resource is recovered",
+     ON_PROMOTED + "db@b start; primitive ip; ip@a start, monitor=7; rsc_order first=ip then=cl",
+     "demote db a; stop db a; no promote db a; no stop web a"),
+    ("[refreshed-group]", UNPROBED_GROUP, "monitor web a !< stop db a"),
+    ("[refreshed-group] the remedy", UNPROBED_GROUP + "; rsc_order first=db then=web",
+     "monitor web a < stop db a"),
     ("[changed-cloned-group]",
      PROBED + "primitive db; db@a start; prefer db b; clone cl; group g in cl; primitive web in g; "
      "primitive ip in g; web@a@b start op-digest=old; rsc_order first=db then=cl",
@@ -168,7 +180,7 @@ CASES = [
      "primitive vm allow-migrate=true; prefer vm a; vm@a migrate_to to=b on_node=a last-rc-change=100; "
      "vm@b probe on_node=b last-rc-change=50; vm@a start on_node=a last-rc-change=200",
      "stop vm a"),
-    ("a delayed score undoes a promotion",
+    ("[score-overtaken] a late score undoes a promotion",
      PROMOTABLE + "db@a promote; db@b start; attr a master-db=5; attr b master-db=6",
      "demote db a; promote db b"),
     ("a delayed score arrives during the demotion",

@@ -15,6 +15,7 @@ struct controld {
     task_id fencer_retry, attrd_retry;
     unsigned attrd_unread;          /* requests that wait for the end of its pause */
     GQueue for_attrd;               /* requests that wait until it is back */
+    int state_query;                /* the last call that asks for a node_state, until it is answered */
     int fence_call;                 /* number of the last call */
     GHashTable *fence_calls;        /* number -> the target's host, of those without an answer */
     unsigned fencings_failed[HOSTS_MAX + REMOTES_MAX]; /* of each host, since it last heard of a success */

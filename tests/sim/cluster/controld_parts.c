@@ -42,6 +42,9 @@ static void on_cib_disconnect(void *arg)
 
 static void cib_done(struct daemon *d, int call, int rc, const xmlNode *output, void *arg)
 {
+    if (controld_of(d)->state_query == GPOINTER_TO_INT(arg)) {
+        controld_of(d)->state_query = 0;
+    }
     crmd_cib_reply(controld_of(d)->core, GPOINTER_TO_INT(arg), rc, output);
 }
 
@@ -61,6 +64,10 @@ static void on_cib_call(void *arg, const struct crmd_cib_call *call)
         rc = based_call(arg, call->op, call->host, call->section, withheld ? nothing : call->data,
                         (uint32_t)call->options,
                         call->timeout_s, call->want_reply ? cib_done : NULL, GINT_TO_POINTER(call->id), NULL);
+    }
+    if (rc >= 0 && (call->options & CIB_NO_CHILDREN) != 0 && call->section != NULL &&
+        strstr(call->section, "node_state") != NULL) {
+        controld_of(arg)->state_query = call->id;
     }
     if (rc < 0 && call->want_reply) {
         daemon_task(arg, 0, cib_failed, GINT_TO_POINTER(call->id), NULL);

@@ -299,6 +299,7 @@ static void connect_now(void *owner, void *data)
     line_of(remote, d)->executor = line_of(remote, d)->open_in = remote->daemon[EXECD].life;
     line_of(remote, d)->client_boot = d->host->boot;
     snprintf(life, sizeof life, "life-%u", remote->daemon[EXECD].life);
+    remote->outran_cib = controld_of(d)->state_query != 0;
     /* what it runs is asked for anew */
     remote->history_lost_at = remote->cluster->sim->now;
     crmd_remote_connected(controld_of(d)->core, remote->name, &(lrmd_event_t){.executor_life = life});

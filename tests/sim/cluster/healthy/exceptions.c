@@ -12,6 +12,7 @@
 
 #define TURN_US (60 * SIM_SECOND) /* a demotion and a promotion with their notifications */
 #define ENDLESS_TURNS 10U
+#define WRITE_US (100 * SIM_MS) /* of an attribute without a delay */
 
 struct decision {
     struct healthy *m;
@@ -172,7 +173,8 @@ static bool is_about_to_start(const struct decision *d, const struct copy *copy)
            !is_unmanaged(d, copy);
 }
 
-/* A clone without interleave restarts as a whole when an instance of the clone before it starts. */
+/* When an instance of a clone starts, a clone after it restarts as a whole unless it is interleaved. Any
+ * other resource after it restarts if it runs on that instance's node. */
 static unit_set new_instance_restarts(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
@@ -182,12 +184,29 @@ static unit_set new_instance_restarts(const struct decision *d, const struct cop
         return 0;
     }
     for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
-        if (order->first == u && order->kind == MANDATORY && is_cloned(order->then) &&
-            !order->then->interleaved) {
-            units |= order->then->bit;
+        const struct unit *then = order->then;
+        bool runs_there = true_role(&then->members[0].on[copy->host->index]) != DOWN;
+        bool restarts = is_cloned(then) ? !then->interleaved : then->kind == PLAIN && runs_there;
+
+        if (order->first == u && order->kind == MANDATORY && restarts) {
+            units |= then->bit;
         }
     }
     return with_followers(d->m, units);
+}
+
+/* It is to move or to be recovered, or a further instance of it starts. */
+static bool may_start(const struct decision *d, struct unit *u)
+{
+    if ((d->m->released & u->bit) != 0) {
+        return !u->is_disabled;
+    }
+    foreach_copy(copy, d->m, u->members) {
+        if (is_cloned(u) && is_about_to_start(d, copy)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* The graph of a restart that an order causes has the demotion, but no promotion. */
@@ -199,16 +218,30 @@ static unit_set restart_of_promoted(const struct decision *d, const struct copy 
         return 0;
     }
     for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
-        if (order->then != u || order->kind != MANDATORY || !is_cloned(order->first) || u->interleaved) {
-            continue;
-        }
-        foreach_copy(first, d->m, order->first->members) {
-            if (is_about_to_start(d, first)) {
-                return u->bit;
-            }
+        bool is_per_node = is_cloned(order->first) && u->interleaved;
+
+        if (order->then == u && order->kind == MANDATORY && !is_per_node && may_start(d, order->first)) {
+            return u->bit;
         }
     }
     return 0;
+}
+
+/* A stop waits for the probes of a primitive that is ordered after it, but not for those of a group. */
+static unit_set refreshed_group(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    unit_set units = 0;
+
+    if (u->kind != PLAIN || u->n_members == 1 || true_role(copy) == DOWN || history_of(d, copy) != NULL) {
+        return 0;
+    }
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then == u) {
+            units |= order->first->bit & d->m->released;
+        }
+    }
+    return units;
 }
 
 /* The graph lacks the link from the clone's stop to the stop that should follow. */
@@ -263,6 +296,20 @@ static unit_set unmanaged_guest_refreshed(const struct decision *d, const struct
     return lacks_remote_state(d, copy);
 }
 
+/* The new host has yet to read which executor the guest's attributes came from, so it erases them. */
+static unit_set guest_answers_first(const struct decision *d, const struct copy *copy)
+{
+    const struct copy *base = base_of(d->m, copy->host);
+
+    if (base == NULL || base->member->unit->kind != MACHINE || !copy->host->outran_cib) {
+        return 0;
+    }
+    bool has_migrated = base->member->unit->migrates && (d->m->released & base->member->unit->bit) != 0;
+    bool lacks_value = true_role(copy) != DOWN && copy->value > 0 && written_value(d, copy) == NULL;
+
+    return has_migrated && lacks_value ? with_followers(d->m, copy->member->unit->bit) : 0;
+}
+
 /* The former host drops all results, so a probe through it is recorded as failed. */
 static unit_set handover_interrupted(const struct decision *d, const struct copy *copy)
 {
@@ -274,6 +321,20 @@ static unit_set handover_interrupted(const struct decision *d, const struct copy
     return with_followers(d->m, u->bit | residents_of(d->m, u));
 }
 
+/* It is promoted, but the CIB has a better score for another instance. */
+static bool is_outscored(const struct decision *d, const struct copy *copy)
+{
+    if (true_role(copy) != PROMOTED) {
+        return false;
+    }
+    foreach_copy(other, d->m, copy->member) {
+        if (int_parse(written_value(d, other), 0) > int_parse(written_value(d, copy), 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A better score than this instance's was written during its promotion. The score that the promotion has set
  * would outweigh that, but its delay has not passed. */
 static unit_set score_delayed(const struct decision *d, const struct copy *copy)
@@ -281,15 +342,16 @@ static unit_set score_delayed(const struct decision *d, const struct copy *copy)
     const struct unit *u = copy->member->unit;
     bool is_delayed = d->m->c->sim->now < copy->changed_at + u->delay_s * SIM_SECOND;
 
-    if (true_role(copy) != PROMOTED || !is_delayed) {
-        return 0;
-    }
-    foreach_copy(other, d->m, copy->member) {
-        if (int_parse(written_value(d, other), 0) > int_parse(written_value(d, copy), 0)) {
-            return with_followers(d->m, u->bit);
-        }
-    }
-    return 0;
+    return is_delayed && is_outscored(d, copy) ? with_followers(d->m, u->bit) : 0;
+}
+
+/* The same without a delay: the result of the promotion has reached the CIB before the score. */
+static unit_set score_overtaken(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    bool is_on_its_way = u->delay_s == 0 && d->m->c->sim->now < copy->changed_at + WRITE_US;
+
+    return is_on_its_way && copy->last == PROMOTE && is_outscored(d, copy) ? with_followers(d->m, u->bit) : 0;
 }
 
 /* An unmanaged resource holds no stop back, and its agent gets no notification. */
@@ -349,8 +411,11 @@ static const struct {
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
     {KNOWN("changed-cloned-group"), changed_cloned_group, 1U << EARLY_STOP, false},
+    {KNOWN("refreshed-group"), refreshed_group, 1U << EARLY_STOP, false},
+    {KNOWN("score-overtaken"), score_overtaken, NEEDLESS, false},
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
     {KNOWN("unmanaged-guest-refreshed"), unmanaged_guest_refreshed, NEEDLESS, false},
+    {KNOWN("guest-answers-first"), guest_answers_first, NEEDLESS, false},
     {KNOWN("handover-interrupted"), handover_interrupted, NEEDLESS, false},
     {KNOWN("interrupted-group"), interrupted_group, 1U << LOST_NOTIFICATION, true},
     {KNOWN("interrupted-restart"), interrupted_restart, 1U << LOST_NOTIFICATION, true},
@@ -393,13 +458,17 @@ static unit_set reach_of(const struct decision *d, size_t exception)
     return units;
 }
 
-/* A graph sends the notifications of a stop through the host that has the connection when it is made. */
+/* A graph sends the notifications of a stop through the host that has the connection when it is made. If
+ * the move was interrupted and no host has it, the former one stays on record. */
 static void note_routers(struct healthy *m)
 {
     foreach_unit(u, m) {
         foreach_member(p, u) {
             foreach_copy(copy, m, p) {
-                if (host_is_remote(copy->host) && copy->owed == 0) {
+                if (!host_is_remote(copy->host) || copy->owed != 0) {
+                    continue;
+                }
+                if (remote_router(copy->host) != NULL || copy->announced == 0) {
                     copy->router = remote_router(copy->host);
                 }
             }
