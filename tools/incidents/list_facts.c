@@ -427,7 +427,8 @@ void list_add_fact(incident_list_t *list, const struct event *event)
 struct account {
     unsigned causes;            /* lines from before its boot */
     const struct trouble *boot; /* without a shutdown; or NULL */
-    bool paused, ring_failed, is_incomplete;
+    long long ring_failed_at;   /* the last time; or 0 */
+    bool paused, is_incomplete;
     bool unreached;        /* a link or the token failed while the interface was up */
     bool interface_failed; /* or while it was not */
 };
@@ -443,8 +444,9 @@ static struct account account_of(const struct entry *e, const char *node)
             a.causes += a.boot == nullptr && t->kind != OWN_SUDDEN_BOOT;
             a.boot = a.boot == nullptr && t->kind == OWN_SUDDEN_BOOT ? t : a.boot;
             a.paused = a.paused || (t->kind == OWN_FACT && is_pause(&t->fact));
-            a.ring_failed =
-                a.ring_failed || t->fact.kind == FACT_TOKEN_LOST || t->fact.kind == FACT_PEER_SILENT;
+            if (t->fact.kind == FACT_TOKEN_LOST || t->fact.kind == FACT_PEER_SILENT) {
+                a.ring_failed_at = MAX(a.ring_failed_at, t->last);
+            }
             a.is_incomplete = a.is_incomplete || t->kind == OWN_UNWRITTEN;
             a.unreached = a.unreached || t->fact.state == INTERFACE_UP;
             a.interface_failed = a.interface_failed || node_fact_blames_interface(&t->fact);
@@ -474,7 +476,7 @@ static void add_hint(incident_list_t *list, struct entry *e, const struct loss *
         hint.kind = HINT_UNRECORDED;
     } else if (a.boot != nullptr && a.boot->is_heard && a.causes == 0) {
         hint = (struct trouble){HINT_HALTED, event->at, n->name, .fact = {.sbd = a.boot->fact.sbd}};
-    } else if (a.ring_failed && a.unreached && !a.interface_failed && !a.paused) {
+    } else if (a.ring_failed_at > loss->earlier_boot && a.unreached && !a.interface_failed && !a.paused) {
         hint.kind = HINT_UNREACHED;
     } else {
         return;

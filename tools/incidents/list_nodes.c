@@ -108,9 +108,12 @@ static void add_loss(incident_list_t *list, struct node_state *n, const struct e
                              : how->returned ? TROUBLE_RETURNED
                                              : TROUBLE_OFFLINE;
 
-    *loss = (struct loss){event, gone_since(list, event),
+    *loss = (struct loss){event,
+                          gone_since(list, event),
                           n->is_down && n->fenced != nullptr ? n->fenced->event : nullptr,
-                          entry_add_event(e, kind, event), g_ptr_array_new()};
+                          entry_add_event(e, kind, event),
+                          n->earlier_boot,
+                          g_ptr_array_new()};
     loss->trouble->incomplete =
         kind == TROUBLE_LOST &&
         (loss->trouble->incomplete || how->given_up || n->awaits_fencing || event->kind == EVENT_RECOVERY ||
@@ -240,6 +243,7 @@ static void see_begin(incident_list_t *list, struct node_state *n, const struct 
     }
     if (has_booted) {
         note_tail(list, n, event);
+        n->earlier_boot = event->at;
         list_apply_unseen_end(list, n, event, event->begin.since);
         list_forget_facts(n, event->begin.boot);
         n->is_down = n->is_absent;

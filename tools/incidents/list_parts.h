@@ -30,7 +30,8 @@ struct loss {
     long long since;             /* the node went at some time since then; or 0 */
     const struct event *fencing; /* the first that has succeeded, or NULL */
     struct trouble *trouble;
-    GPtrArray *services; /* the ids of those that it took down */
+    long long earlier_boot; /* the node's facts until then are of another loss */
+    GPtrArray *services;    /* the ids of those that it took down */
 };
 
 /* One time that a service was down: from when the cluster noticed that until it ran again. */
@@ -116,6 +117,7 @@ struct node_state {
     bool incident_lasts;    /* it awaits its fencing or its return */
     struct trouble *fenced; /* its latest fencing in that incident, or NULL */
     const struct event *begin, *last, *joined;
+    long long earlier_boot;   /* what it saw before this time is of an earlier boot */
     const struct event *gone; /* with which a peer last saw it go; or NULL */
     const struct event *told; /* it has no recorder, and that of this event watches it; or NULL */
     struct fact_state *facts; /* NULL: it has recorded none */

@@ -327,6 +327,14 @@ def last_events():
     equal("a service that a node had left running does not move a later outage",
           services(r.done(300, "b", "db", "stop").done(305, "b", "db", "start")),
           ["db was down for 5 s and started again on b"])
+    def hints(boot):
+        r = running("db").fact(80, "c", "token-lost", interface="eth0", state="up")
+        r.fact(81, "c", "daemon-killed", text="pacemaker-attrd").fenced(82, "c", failed=True)
+        r.begin(90, "c", boot, since=85).lost(100, "c").view("members", 101, None, witness="c", quorum=None)
+        return len(told("*/trouble[@fact='unreached']", r))
+
+    equal("what a node saw before a boot gives no hint for a later loss",
+          [hints("one"), hints("two")], [1, 0])
     equal("a node that has asked for its own fencing may have been fenced before its loss",
           [told("*/trouble[@kind='lost']", running("db").fact(95, "a", kind).lost(100, "a"))
            for kind in ("own-fencing-asked", "token-lost")], [["a was lost or fenced"], ["a was lost"]])
