@@ -284,8 +284,8 @@ static void see_node(witness_t *w, const xmlNode *state)
     bool has_joined = same_text(xml_get(state, "join"), "member");
 
     /* a node that boots before corosync misses it is never absent */
-    if (has_joined && !n->has_joined && !n->is_being_fenced) {
-        n->threat = (struct threat){};
+    if (has_joined && !n->has_joined && n->threat.has_succeeded && !n->is_being_fenced) {
+        node_joined(w, n);
     }
     n->has_joined = has_joined;
     n->known = true;

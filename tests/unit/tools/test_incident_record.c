@@ -311,8 +311,9 @@ static void test_fencing_is_over_when_its_target_has_joined_again(void **state)
     xml_set(a, "join", "down");
     patch("create", "/cib/status", "<one/>");
     xml_set(a, "join", "member");
-    patch("create", "/cib/status", "<two/>");
     g_string_truncate(t.told, 0);
+    patch("create", "/cib/status", "<two/>");
+    expect_told("joined a 100;");
     witness_see_ring(t.witness, both + 1, 1, 90);
     see_a_absent();
     expect_told("lost a 90;members - 100;");
