@@ -213,7 +213,8 @@ static bool is_fenced(const struct event *event)
 /* verdict: the loss or fencing of the witness of that loss. */
 static bool overrules(const struct event *verdict, const struct event *loss)
 {
-    bool had_the_node = has_word(verdict->members, loss->node) || loss->remote;
+    bool had_the_node = loss->remote ? !has_word(loss->members, verdict->witness) /* it was apart */
+                                     : has_word(verdict->members, loss->node);
 
     return had_the_node && !loss->loss.is_certain &&
            (is_fenced(verdict) || (verdict->quorum && !loss->quorum));

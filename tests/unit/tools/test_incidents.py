@@ -291,6 +291,10 @@ def minorities():
     r.holds(149, "a", "db").view("members", 150, None, witness="a", members="a d e")
     equal("a node that a minority has lost is back when its own partition has quorum",
           services(r), ["db came back with a, which recorded no start"])
+    r = running("www").add("holds", 12, "b", node="far", resource="db", role="started", remote=True)
+    r.lost(100, "far", remote=True).fenced(200, "b", witness="c")
+    equal("a later fencing of its witness does not overrule the loss of a remote node",
+          told("*/trouble[@kind='lost']", r), ["far was lost"])
     r = running("db", dc="a", members="a b").lost(100, "b").view("members", 100, "b")
     r.lost(101, "a", witness="b").view("members", 101, "a", witness="b").fenced(102, "b")
     r.begin(110, "b", "two", since=95).view("members", 115, None).joined(115, "b").holds(115, "a", "db")
