@@ -300,7 +300,7 @@ bool report_print_cause(output_t *out, const xmlNode *history, const char *node)
 }
 
 /* How much a line says about why the node went. */
-enum worth { WORTH_NONE, WORTH_ASIDE, WORTH_LOSS, WORTH_FACT, WORTH_FINDING, WORTH_CAUSE, WORTH_FENCING };
+enum worth { WORTH_NONE, WORTH_ASIDE, WORTH_FACT, WORTH_FINDING, WORTH_CAUSE, WORTH_LOSS, WORTH_FENCING };
 
 static enum worth worth_of(const xmlNode *trouble, const char *node)
 {
