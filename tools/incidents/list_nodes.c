@@ -228,7 +228,9 @@ static void note_tail(incident_list_t *list, const struct node_state *n, const s
     long long since = MAX(begin->begin.since, n->begin->at);
 
     if (!was_seen_to_go(n)) {
-        g_array_append_val(list->tails, ((struct tail){since, MAX(since, n->last->at) + UNMARKED_S}));
+        long long last = n->last != nullptr ? MAX(since, n->last->at) : since;
+
+        g_array_append_val(list->tails, ((struct tail){since, last + UNMARKED_S}));
     } else if (n->gone->at - since > longest_silence(n->gone)) {
         g_array_append_val(list->tails, ((struct tail){since, n->gone->at}));
     }

@@ -278,7 +278,7 @@ static struct place *place_of(incident_list_t *list, const struct event *event)
     place->service->is_deleted = event->operation.orphan;
     place->is_unconfirmed = false;
     place->node->is_guest = event->operation.guest;
-    if (event->told && place->node->told == nullptr && !place->node->is_absent) {
+    if (event->told && !event->is_plain && place->node->told == nullptr && !place->node->is_absent) {
         place->node->told = event;
     }
     place->has_others = event->operation.others;
