@@ -375,10 +375,16 @@ static void connect_to_cib(struct host *h, struct recorder *r)
 {
     const struct totem_config *ring = &h->cluster->sim->config;
     g_autofree char *boot = g_strdup_printf("%u", h->boot);
-    const struct witness_setup setup = {
-        record,    has_quorum, recorders_report,  h,
-        h->name,   h->index + 1, boot,
-        r->booted, r->complete,  (ring->token + ring->consensus + 999) / 1000};
+    const struct witness_setup setup = {record,
+                                        has_quorum,
+                                        recorders_report,
+                                        h,
+                                        h->name,
+                                        h->index + 1,
+                                        boot,
+                                        r->booted,
+                                        r->complete,
+                                        (ring->token + ring->consensus + 999) / 1000};
     uint64_t members = 0;
 
     for (unsigned i = 0; h->node->installed != NULL && i < h->cluster->n; i++) {
