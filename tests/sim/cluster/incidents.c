@@ -282,12 +282,16 @@ static bool has_outage(const struct search *search, const xmlNode *item, const c
     return false;
 }
 
-/* The line of a sudden boot says when that node's record has ended. The service was started there later. */
+/* The line of a sudden boot says when that node's record has ended. The service was started there later, or
+ * so shortly before that a broken ring may have held the result back: a node records its facts at once, but a
+ * result only when the ring has delivered it. */
 static bool has_unrecorded_start(const struct host *reader, const xmlNode *boot, const char *name,
                                  struct period outage)
 {
     long long until = event_number(boot, "recorded-until");
-    const struct period tail = {recorders_moment(reader, until), outage.from};
+    const struct totem_config *ring = &reader->cluster->sim->config;
+    int64_t held_back = (int64_t)((ring->token + ring->consensus) * SIM_MS);
+    const struct period tail = {recorders_moment(reader, until) - held_back, outage.from};
 
     return until > 0 && overlaps(reader, outage, until, event_number(boot, "at")) &&
            truth_has_call(host_find(reader->cluster, xml_get(boot, "node")), name, "start", true, tail);

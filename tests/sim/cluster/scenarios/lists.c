@@ -277,6 +277,34 @@ static bool start_is_not_reported(struct world *c)
     return expect(c, xml_find_below(list, "service", 3) != NULL, "no outage is listed") && lists_pass(c);
 }
 
+/* The cut comes before the start is reported as pending. The node still records that its links are down. */
+static bool start_is_not_announced(struct world *c)
+{
+    struct host *h = &c->host[2];
+    const struct service *service = service_find(h, "single1");
+
+    admin_move(dc_of(c), "single1", h->name);
+    admin_role(dc_of(c), "single1", "Stopped");
+    seconds(c, 30);
+    incidents_watch(c);
+    seconds(c, SETTLE_S);
+    admin_role(dc_of(c), "single1", "Started");
+    for (uint64_t us = 0; us < SIM_SECOND && service->state != SERVICE_STARTING; us += 10) {
+        cluster_advance(c, 10);
+    }
+    isolate(h);
+    seconds(c, 2);
+    expect(c, service->state == SERVICE_STARTED, "the service has not started");
+    c->plan.start_s = 10; /* so the outage is longer than the rounding of times */
+    host_power_off(h, "power fails");
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(&c->host[0]);
+    const xmlNode *outage = xml_first(xml_first(list, "incident"), "service");
+
+    return expect(c, outage == NULL, "the start is known") && lists_pass(c);
+}
+
 /* The guest has no other host, so no probe finds its service stopped. */
 static bool guest_stays_a_member(struct world *c)
 {
@@ -366,6 +394,8 @@ const struct scenario lists_scenarios[] = {
      "without fencing, the list has the outage of a service whose node is lost during its shutdown"},
     {"lists/start-not-reported", 1, 3, &switched, start_is_not_reported,
      "the list has the outage of a service whose node is lost before it reports the start"},
+    {"lists/start-not-announced", 1, 3, &switched, start_is_not_announced,
+     "the line of a boot stands for a start that a broken ring has kept from every record"},
     {"lists/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
      "without fencing, the list has the outage of a service whose guest node has lost its host"},
     {"lists/started-while-away", 1, 3, &switched, started_while_away,
