@@ -65,6 +65,21 @@ static bool awaits_dropped_migration(const pe_action *then, const pe_action *fir
     return then->task == TASK_STOP && then->rsc != NULL && then->rsc == first->node->conn;
 }
 
+/* A clone restarts with what it is ordered after, but its unmanaged instances go on running. Their starts and
+ * promotions are never sent, so the clone must not wait for them. */
+static bool own_is_restart_left_out(const pe_action *then, const pe_action *first)
+{
+    const pe_rsc *r = first->rsc;
+
+    if (r == NULL || r->managed || r->failed || !(first->flags & AF_RUNNABLE)) {
+        return false;
+    }
+    bool is_in_role = (first->task == TASK_START && r->running.n > 0) ||
+                      (first->task == TASK_PROMOTE && r->role == ROLE_PROMOTED);
+
+    return is_in_role && pe_is_clone(pe_outer(r)) && then->rsc == r->parent;
+}
+
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
 {
     const pe_action *a = l->action;
@@ -72,7 +87,7 @@ bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
     if (l->accepted) {
         return true;
     }
-    if (l->flags == LF_NONE || awaits_dropped_migration(then, a)) {
+    if (l->flags == LF_NONE || awaits_dropped_migration(then, a) || own_is_restart_left_out(then, a)) {
         return false;
     }
     if (!(a->flags & AF_RUNNABLE) && (!(l->flags & ~(uint32_t)(LF_SHOW_FIRST | LF_SHOW_THEN | LF_SEQ)) ||

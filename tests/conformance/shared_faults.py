@@ -219,11 +219,17 @@ REFRESHED = (PROBED + "primitive db; prefer db a; db@a probe=0 id=db_last_failur
 PATIENT = PROBED + REMOTE + "param far reconnect_interval=60s; "
 WATCHED = (PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
            "db@a start, monitor=1 id=db_last_failure_0 call-id=9")
+BEHIND_CLONE = (PROBED + "primitive db; prefer db a; db@a start, monitor=7; clone cl; primitive web in cl; "
+                "web@a@b start; primitive app; prefer app a; app@a start; rsc_order first=db then=cl; "
+                "rsc_order first=cl then=app; ")
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 
 # The name, the facts, what upstream plans, and what Quorate plans if that differs.
 CLOSED = [
+    ("[restart-beside-maintenance]", BEHIND_CLONE + "attr b maintenance=true",
+     "stop app a; start web a; no start app a", "start web a < start app a; no stop web b"),
+    ("no instance is in maintenance", BEHIND_CLONE + "attr b maintenance=false", "start web b < start app a"),
     ("[unmanaged-start-unannounced]",
      PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; db@b monitor=1; "
      "attr b maintenance=true",

@@ -161,6 +161,13 @@ def finishes_stalled_graph(cib, own, other):
     return other - own == {STALLED} and moves
 
 
+def passes_unmanaged_instance(cib, own, other):
+    """Quorate does all that upstream gets done, in a state in which a clone may be partly unmanaged."""
+    settings = {(pair.get("name"), pair.get("value")) for pair in cib.iter("nvpair")}
+    has_unmanaged = bool(settings & {("maintenance", "true"), ("is-managed", "false")})
+    return other - own == {STALLED} and has_unmanaged and cib.find(".//clone") is not None
+
+
 def recovers_blocked_connection(cib, own, other):
     failed = [node for node in remote_nodes(cib) if has_failed(cib, node)]
     return other < own and all(action.split()[0] in failed for action in own - other)
@@ -249,6 +256,7 @@ CAUSES = (
     Cause("unlocated-guest", locate_containers, locate_containers),
     Cause("connection-stall", explains=finishes_stalled_graph),
     Cause("connection-stall", explains=recovers_blocked_connection),
+    Cause("restart-beside-maintenance", explains=passes_unmanaged_instance),
     Cause("demoted-with-old-parameters", for_quorate=forget_digests_of_demotions),
     Cause("demoted-after-failure", for_quorate=forget_recoveries),
     Cause("reload-after-probe", for_upstream=give_probes_restart_digests),
