@@ -97,8 +97,12 @@ static void go_on(struct crmd *c, const struct lrm_waiting *waiting, bool known)
     struct exec_node *node = lrm_node_find(c, waiting->node);
 
     if (!c->stopped && node) {
-        lrm_find_resource(c, node, message_data(waiting->msg)); /* it may have been cleaned up meanwhile */
-        lrm_execute(c, node, waiting->msg, &waiting->info, known);
+        struct lrmd_rsc_info info = {0};
+        /* After a cleanup it is registered again, and an instance that had a number then has none. */
+        bool is_found = rsc_of_request(c, node, message_data(waiting->msg), true, &info) == 0;
+
+        lrm_execute(c, node, waiting->msg, is_found ? &info : &waiting->info, known);
+        lrmd_rsc_info_clear(&info);
     } else if (!c->stopped) {
         lrm_fake_result(c, NULL, waiting->msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED,
                         "Local node has no connection to remote");

@@ -197,27 +197,9 @@ static void run_action(struct crmd *c, unsigned bit, const struct fsa_entry *ent
     }
 }
 
-/* Reconnections are asked for by both bits of a pair and run before anything else. */
-static bool run_reconnects(struct crmd *c, const struct fsa_entry *entry)
-{
-    if ((c->actions & A_EXIT_1) || (c->actions & O_LRM_RECONNECT) != O_LRM_RECONNECT) {
-        return false;
-    }
-    c->actions &= ~A_LRM_DISCONNECT;
-    act_lrm_disconnect(c, entry);
-    if (!c->stall) {                /* else both are done later */
-        c->actions &= ~A_LRM_CONNECT;
-        act_lrm_connect(c, entry);
-    }
-    return true;
-}
-
 static void run_pending_actions(struct crmd *c, const struct fsa_entry *entry)
 {
     while (c->actions && !c->stall && !c->stopped) {
-        if (run_reconnects(c, entry)) {
-            continue;
-        }
         unsigned bit = (unsigned)__builtin_ctzll(c->actions);
 
         c->actions &= ~(UINT64_C(1) << bit);

@@ -77,6 +77,7 @@ struct solo {
     bool watchdog, attrd_is_slow, lacks_quorum;
     bool executors_are_gone; /* calls fail, and the controller is not told */
     lrmd_event_t hello;      /* of a remote executor; with a connection_rc it answers no poke either */
+    int run_rc;              /* below 0: with which the local executor refuses operations */
     int cluster_rc, fencer_rc, scheduler_rc, utc_offset;
     uint32_t dropped_id; /* of a node that has been taken out of corosync.conf */
     const char *cluster_name, *graph_attributes, *graph_children;

@@ -142,6 +142,9 @@ static int op_run(void *arg, const char *node, const char *rsc, const char *task
                   unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params,
                   const struct lrmd_exec_notes *notes)
 {
+    if (node == NULL && solo.run_rc < 0) {
+        return solo.run_rc;
+    }
     xmlNode *op = add_effect("run", node);
     int rc = reply_with(node, ++last_call, NULL);
 

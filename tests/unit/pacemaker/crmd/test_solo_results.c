@@ -481,6 +481,31 @@ static void the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_it
     }
 }
 
+static void an_operation_that_cannot_begin_on_the_dc_ends_no_other_monitor(void **state)
+{
+    begin_dc();
+    start_and_monitor("node1");
+    solo.run_rc = -ETIMEDOUT;
+    carry_out("start", "node1", .rsc = "other");
+    assert_logged("Could not initiate start");
+    assert_false(did("cancel"));
+    assert_true(cib_has("//lrm_rsc_op[@id='other_last_failure_0']"));
+}
+
+/* The executor has known r as an instance of a unique clone. */
+static void a_start_goes_on_after_a_cleanup_of_the_former_name(void **state)
+{
+    begin_member();
+    dc_requests("monitor", "node1", .rsc = "r:0");
+    hold("metadata");
+    dc_requests("start", "node1", .agent = "long-id='r:0' class='ocf' provider='pacemaker' type='Dummy'");
+    client_asks(
+        "lrm_delete", "crm_host_to='node1' crm_user='root'",
+        "<rsc_op on_node='node1' transition-key='1:0:0:x'><primitive id='r:0'/><attributes/></rsc_op>");
+    answer(0);
+    assert_true(did("run[@rsc='r'][@task='start']"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -511,6 +536,8 @@ int main(void)
         cmocka_unit_test(a_damaged_result_is_not_counted),
         cmocka_unit_test(a_history_without_a_name_is_not_claimed),
         cmocka_unit_test(the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host),
+        cmocka_unit_test(an_operation_that_cannot_begin_on_the_dc_ends_no_other_monitor),
+        cmocka_unit_test(a_start_goes_on_after_a_cleanup_of_the_former_name),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
