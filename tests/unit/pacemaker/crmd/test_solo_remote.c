@@ -514,10 +514,23 @@ static void a_request_to_leave_ends_with_the_connection(void **state)
     assert_true(cib_has(FAR "[@in_ccm='false'][not(.//nvpair)]"));
 }
 
+static void a_member_with_a_new_executor_is_probed(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    run_plan();
+    forget();
+    hear(2, "remote_state", "id='far' in_ccm='true'", "");
+    assert_false(did("pe_calc"));
+    hear(2, "remote_state", "id='far' in_ccm='true' new_executor='true'", "");
+    assert_true(did("pe_calc"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_remote_node_comes_is_lost_and_goes),
+        cmocka_unit_test(a_member_with_a_new_executor_is_probed),
         cmocka_unit_test(a_loss_in_the_second_of_the_first_monitor_is_the_newer_result),
         cmocka_unit_test(a_loss_without_a_monitor_is_reported_at_the_next_request),
         cmocka_unit_test(a_failed_trial_leaves_only_a_stop),
