@@ -135,8 +135,14 @@ void controld_request(struct host *h, xmlNode *msg)
 
 static int on_exec_connect(void *arg)
 {
-    controld_of(arg)->executor = daemon_of(host_of(arg), EXECD)->serving;
-    return controld_of(arg)->executor ? 0 : -ENOTCONN;
+    if (!daemon_of(host_of(arg), EXECD)->serving) {
+        controld_of(arg)->executor = false;
+        return -ENOTCONN;
+    }
+    /* The executor reads the end of a former controller's connection before it accepts this one. */
+    execd_client_gone(host_of(arg), EXECD_LOCAL_CLIENT);
+    controld_of(arg)->executor = true;
+    return 0;
 }
 
 static void on_exec_disconnect(void *arg)

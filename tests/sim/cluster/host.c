@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include "lib/common/log.h"
 #include "lib/common/results.h"
+#include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/recorders.h"
 
 #define EPOCH 1700000000
@@ -165,6 +166,11 @@ static void report_end(struct daemon *d, int status, int signo)
     host_task(d->host, EXIT_US, reap, g_memdup2(&ending, sizeof ending), g_free);
 }
 
+static bool has_next_controller(const struct host *h)
+{
+    return h->daemon[CONTROLD].running && h->controld->executor;
+}
+
 static void closed(void *owner, void *data)
 {
     struct daemon *client = owner;
@@ -176,7 +182,7 @@ static void closed(void *owner, void *data)
         daemon_exit_soon(client, client->part == ATTRD ? CRM_EX_DISCONNECT : CRM_EX_OK);
     } else if (part == FENCED && client->part == EXECD) {
         execd_fencer_lost(client->host);
-    } else if (part == CONTROLD && client->part == EXECD) {
+    } else if (part == CONTROLD && client->part == EXECD && !has_next_controller(client->host)) {
         execd_client_gone(client->host, EXECD_LOCAL_CLIENT);
     }
 }
