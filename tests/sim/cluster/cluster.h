@@ -246,6 +246,8 @@ struct host {
     uint64_t extra_released_at;     /* when the resource "extra" was last cleaned up here */
     uint64_t history_lost_at;       /* when its controller or executor last ended, or all who knew of it,
                                      * or "extra" was cleaned up there */
+    bool search_is_due;             /* a remote node's history was erased, and no DC has rested since */
+    bool search_was_dropped;        /* and its connection has migrated meanwhile */
     bool outran_cib;                /* a remote node has answered its host before that host's CIB */
     bool is_unmet;                  /* it has not joined a DC since all CIB managers were down at once */
     uint64_t stop_failed_at;        /* an agent could not stop something here; 0 = never in this boot */

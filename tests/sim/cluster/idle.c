@@ -392,6 +392,9 @@ void idle_check(struct host *h)
         /* A DC that awaits an operation of an earlier DC is in S_IDLE too. The result makes it decide. */
         h->idle.seconds = 0;
     } else if (h->idle.seconds == IDLE_S) {
+        for (unsigned i = 0; i < h->cluster->remotes; i++) {
+            h->cluster->host[h->cluster->n + i].search_is_due = false;
+        }
         decide_again(h);
     } else if (h->idle.seconds == IDLE_S + 2 && h->idle.complaint != NULL) {
         cluster_fail(h->cluster, h, "[idle-with-work] %s", h->idle.complaint);

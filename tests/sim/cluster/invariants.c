@@ -497,8 +497,12 @@ static const char *rest_of_services(struct world *c)
             return wrong("%s runs on%s", name, places(c, name));
         }
     }
-    if (left_over(c, "extra") != NULL) {
-        return wrong("the resource that was removed still runs on %s", left_over(c, "extra")->name);
+    const struct host *forgetful = left_over(c, "extra");
+
+    if (forgetful != NULL && forgetful->search_was_dropped) {
+        excuse(c, KNOWN("deleted-on-moving-remote"));
+    } else if (forgetful != NULL) {
+        return wrong("the resource that was removed still runs on %s", forgetful->name);
     }
     if (c->plan.guest && count(c, "vm", SERVICE_STARTED) != 1) {
         return wrong("the virtual machine runs on %u nodes", count(c, "vm", SERVICE_STARTED));

@@ -284,6 +284,9 @@ static void connect_now(void *owner, void *data)
         crmd_remote_connected(controld_of(d)->core, remote->name, &failure);
         return;
     }
+    remote->search_is_due |= remote_router(remote) == NULL;
+    remote->search_was_dropped =
+        remote_router(remote) != NULL && (remote->search_is_due || remote->search_was_dropped);
     if (remote_router(remote) == NULL && !drop_silent_clients(remote)) {
         execd_last_client_gone(remote);
     }

@@ -179,6 +179,26 @@ static bool deleted_on_a_remote_node(struct world *c)
            expect(c, host_of(c, "extra") == nullptr, "the deleted service still runs");
 }
 
+/* The move is asked for as soon as the next host has connected, so the DC does not rest in between. */
+static void end_controller_and_move(struct host *remote)
+{
+    struct world *c = remote->cluster;
+    struct host *former = remote_router(remote);
+
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    host_power_off(former, "power fails");
+    for (unsigned i = 0; i < 12000 && remote_router(remote) == nullptr; i++) {
+        cluster_advance(c, 10 * SIM_MS);
+    }
+    admin_move(dc_of(c), remote->name, third(c, former, remote_router(remote))->name);
+}
+
+static bool deleted_and_connection_moves(struct world *c)
+{
+    expect_fault(KNOWN("deleted-on-moving-remote"));
+    return delete_and_forget(c, remote_node(c), end_controller_and_move);
+}
+
 static void release_and_end_executor(struct host *h)
 {
     refresh(h);
@@ -234,6 +254,8 @@ const struct scenario values_scenarios[] = {
      "a resource is deleted, and its executor ends before the stop"},
     {"values/deleted-remote", 1, 3, &with_remote, deleted_on_a_remote_node,
      "a resource of a remote node is deleted, and the connection's host is replaced before the stop"},
+    {"values/deleted-remote-moves", 1, 3, &with_remote, deleted_and_connection_moves,
+     "the connection then migrates before the DC is idle, so the deleted service runs on"},
     {"values/released", 1, 3, &plain, released_by_a_cleanup,
      "a deleted resource that was cleaned up keeps running when the executor is replaced"},
     {"values/released-early", 1, 3, &plain, released_before_the_report,
