@@ -72,15 +72,23 @@ static bool has_missed(struct host *dc, const struct host *h)
     return dc != NULL && (peer == NULL || peer->state == PEER_LOST);
 }
 
+/* The ring delivers nothing meanwhile. */
+static bool awaits_dead_node(struct world *c, struct host *dc)
+{
+    for (const struct host *h = c->host; h < c->host + c->n; h++) {
+        if (!h->power && !has_missed(dc, h)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The two exceptions. Upstream has both. */
 static bool is_excused(struct world *c, struct host *dc)
 {
-    bool is_electing = dc == NULL, awaits_dead_node = false;
+    bool is_electing = dc == NULL;
 
-    for (const struct host *h = c->host; h < c->host + c->n; h++) {
-        awaits_dead_node = awaits_dead_node || (!h->power && !has_missed(dc, h));
-    }
-    return is_electing || awaits_dead_node;
+    return is_electing || awaits_dead_node(c, dc);
 }
 
 /* ---- troubles ---- */
@@ -211,6 +219,10 @@ static void check_not_late(struct world *c, struct trouble *t, struct host *dc)
 {
     bool is_news = c->sim->now <= t->known_at + NEWS_US + DELAYS_POLL_US;
 
+    /* The news is still on its way. The DC may miss the dead node first, and request its fencing. */
+    if (is_news && t->kind != NODE_IS_LOST && dc != NULL && awaits_dead_node(c, dc)) {
+        t->known_at = c->sim->now;
+    }
     t->dc = t->dc == dc ? dc : NULL;
     t->awaits_fencing = (t->awaits_fencing || is_news) && is_fencing(dc);
     if (t->awaits_fencing || is_excused(c, dc)) {
