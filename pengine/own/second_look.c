@@ -23,7 +23,11 @@ static bool leaves_work(pe_sched *s, const pe_action *a)
     if (a->answers_claim) {
         return own_answers_under_other_name(s, a);
     }
-    /* 4. The history of a failed orphan is deleted only when that has stopped. */
+    /* 4. The stop on the source of a live migration displaces a reload on its target. */
+    if ((a->flags & AF_DANGLE) && pe_actions_of(a->rsc, TASK_RELOAD)->n > 0) {
+        return true;
+    }
+    /* 5. The history of a failed orphan is deleted only when that has stopped. */
     return a->task == TASK_STOP && a->rsc != nullptr && a->rsc->failed && a->rsc->orphan;
 }
 

@@ -16,6 +16,13 @@ static const struct plan patient_remote_unfenced = {
 static const struct plan with_guest = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
 
+static const struct plan moving_and_reloading = {.fencing = true,
+                                                 .singles = 1,
+                                                 .migration = true,
+                                                 .reloads = true,
+                                                 .no_quorum_policy = "stop",
+                                                 .start_s = 15};
+
 static bool node_is_lost_in_maintenance(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -178,6 +185,18 @@ static bool claim_names_a_surplus_instance(struct world *c)
     return expect(c, claims_at_rest(c) == nullptr, "a claim is left");
 }
 
+/* [reload-after-migration] The change interrupts the transition before the stop on the source. In the next
+ * decision that stop displaces the reload. */
+static bool parameter_changes_during_a_migration(struct world *c)
+{
+    struct host *target = third(c, host_of(c, "single1"), nullptr);
+
+    move(c, target);
+    admin_parameter(dc_of(c), "single1", "level", "2");
+    seconds(c, 30);
+    return reached(c, "Scheduling again: %s");
+}
+
 const struct scenario again_scenarios[] = {
     {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
      "the service of a node that is lost in maintenance starts after the fencing"},
@@ -191,6 +210,8 @@ const struct scenario again_scenarios[] = {
      "a DC that has given up a fencing tries again after a pause"},
     {"again/change-after-failure", 1, 3, &plain, parameter_changes_after_a_failure,
      "a change of parameters erases a failure whose recovery had not begun"},
+    {"again/reload-after-migration", 1, 3, &moving_and_reloading, parameter_changes_during_a_migration,
+     "a parameter that changes during a live migration is reloaded on the target"},
     {"again/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
      "a renamed claim is released when its probe has run under another name"},
     {"again/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
