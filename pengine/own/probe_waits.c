@@ -74,6 +74,13 @@ static void read_resources(GHashTable *neighbours, const struct pe_rsc_vec *reso
     }
 }
 
+/* The plan leaves it where it is, but no longer places there what is colocated with it. */
+static bool stays_only_as_unmanaged(const pe_rsc *r)
+{
+    return !r->managed && r->running.n == 1 && pe_entry_available(&r->allowed, r->running.v[0], false) &&
+           !pe_entry_available(&r->allowed, r->running.v[0], true);
+}
+
 /* Many resources depend on one clone, for example. While that stays as it is, it passes nothing on. */
 static GHashTable *unchanged_units(const pe_sched *s, const struct pe_rsc_vec *doubted)
 {
@@ -87,7 +94,8 @@ static GHashTable *unchanged_units(const pe_sched *s, const struct pe_rsc_vec *d
         bool changes_role = a->task == TASK_START || a->task == TASK_STOP || a->task == TASK_PROMOTE ||
                             a->task == TASK_DEMOTE;
 
-        if (changes_role && a->rsc != NULL && !(a->flags & AF_OPTIONAL)) {
+        if (changes_role && a->rsc != NULL &&
+            (!(a->flags & AF_OPTIONAL) || stays_only_as_unmanaged(a->rsc))) {
             g_hash_table_remove(units, pe_outer(a->rsc));
         }
     }
