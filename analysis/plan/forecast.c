@@ -390,7 +390,11 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
 
     for (enum conduct conduct = AGENTS_KEEP_ALL;
          play_variables(usual)->len > 0 && conduct <= AGENTS_FAVOUR_NEW; conduct++) {
-        merge_play(plan, f, (struct variant){conduct, DECIDES_UNTIL_REST}, variables);
+        bool repeats_a_play = conduct == AGENTS_SET_ONLY_SCORES && play_variables(usual)->len == 1;
+
+        if (!repeats_a_play) {
+            merge_play(plan, f, (struct variant){conduct, DECIDES_UNTIL_REST}, variables);
+        }
     }
     if (usual->has_event) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_AFTER_STOPS}, ORDER_OF_EVENTS);

@@ -15,7 +15,8 @@ struct effect {
     const char *node, *name;
     const char *value;  /* NULL: it is deleted */
     bool only_if_unset; /* the agent has no reason to change a value that is there */
-    bool is_guess;      /* it is not known which agent looks after this attribute */
+    bool is_score;
+    bool is_guess; /* it is not known which agent looks after this attribute */
 };
 
 /* The scores that an agent gives its promoted instance, and its others. */
@@ -121,7 +122,7 @@ static void expect_score(agents_t *agents, const pe_action *a, const struct deed
 {
     pe_sched *present = agents->setup->present;
     g_autofree char *name = g_strconcat("master-", deed->resource, NULL);
-    struct effect effect = {.name = keep(agents, name)};
+    struct effect effect = {.name = keep(agents, name), .is_score = true};
     struct scale scale = scale_of(present, deed->service, effect.name);
     const char *now = pe_attr(n, effect.name);
     int score = now != NULL ? score_parse(now, &present->health) : scale.low;
@@ -264,7 +265,8 @@ static bool take_effect(agents_t *agents, const struct effect *effect, xmlNode *
         return false;
     }
     add_once(agents->variables, effect->name);
-    bool is_active = agents->conduct == AGENTS_AS_USUAL || agents->conduct == AGENTS_FAVOUR_NEW;
+    bool is_active = agents->conduct == AGENTS_AS_USUAL || agents->conduct == AGENTS_FAVOUR_NEW ||
+                     (agents->conduct == AGENTS_SET_ONLY_SCORES && effect->is_score);
 
     if (deletes && (agents->conduct == AGENTS_ONLY_DELETE || (is_active && !effect->is_guess))) {
         xml_free(pair);

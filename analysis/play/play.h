@@ -14,6 +14,7 @@ enum conduct : uint8_t {
     AGENTS_AS_USUAL,
     AGENTS_KEEP_ALL,
     AGENTS_ONLY_DELETE,
+    AGENTS_SET_ONLY_SCORES, /* the other attributes come later, as with a dampening */
     AGENTS_FAVOUR_NEW,
 };
 

@@ -58,6 +58,15 @@ def forecasts():
           ("may", ["gamma"], "pingd"))
     refused("the stop of ping would take web down", c.plan("stop", "pings"), "service-down", "web", "pingd")
 
+    # While web lacks pingd on gamma, it draws the promoted instance there.
+    c = Copy(clone("pings", primitive("ping", PING)) + WEB + DB,
+             needs("web", "pingd") + location("web", "gamma", 50) +
+             colocation("web", "db-clone", "-INFINITY", with_rsc_role="Promoted"),
+             transient={"alpha": {"pingd": 1, "master-db": 10}},
+             node_inner={node: pairs("instance_attributes", node, {"standby": "on"}) for node in NODES[1:]})
+    equal("a promotion score may come before pingd",
+          service(c.plan("unstandby", "gamma"), "db-clone")["interrupted"], "may")
+
 
 def restarts_in_turns():
     def steps(c, *words):
