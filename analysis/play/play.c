@@ -17,7 +17,8 @@ struct round {
     GPtrArray *expired;      /* a node and a resource in turns, whose failures are cleared */
     uint32_t begin_ms;
     bool has_fenced;
-    bool has_event; /* something happens after which the DC decides again */
+    bool has_probed; /* that is an event only if the probe finds something */
+    bool has_event;  /* something happens after which the DC decides again */
 };
 
 struct player {
@@ -222,8 +223,8 @@ static bool note_plans(struct play *play, pe_sched *s)
         }
         bool connects = a->task == TASK_START && a->rsc != nullptr && a->rsc->is_conn;
 
-        p->round.has_event |=
-            is_done(a) && (is_probe(a->task, a->interval) || connects || a->task == TASK_STONITH);
+        p->round.has_event |= is_done(a) && (connects || a->task == TASK_STONITH);
+        p->round.has_probed |= is_done(a) && is_probe(a->task, a->interval);
         has_work = has_work || (is_done(a) && a->interval == 0 && a->task != TASK_CANCEL);
     }
     fence_survey_free(own);
@@ -461,7 +462,7 @@ static void begin_round(struct round *round)
     g_hash_table_remove_all(round->planned);
     g_hash_table_remove_all(round->unfenceable);
     g_ptr_array_set_size(round->expired, 0);
-    round->has_event = round->has_fenced = false;
+    round->has_event = round->has_fenced = round->has_probed = false;
 }
 
 /* The first decision of a brief play has no reasons, and so is never its last. */
@@ -519,7 +520,7 @@ void play_to_rest(struct play *play)
             drop_beginnings(s->graph);
         }
         quiet = execute(play, s) ? 0 : quiet + 1;
-        play->has_event |= is_mixed && p->round.has_event;
+        play->has_event |= is_mixed && (p->round.has_event || p->round.has_probed);
     }
 }
 

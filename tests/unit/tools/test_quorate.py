@@ -67,6 +67,13 @@ def forecasts():
     equal("a promotion score may come before pingd",
           service(c.plan("unstandby", "gamma"), "db-clone")["interrupted"], "may")
 
+    # The stop of fs waits for that of the unmanaged vip, so the first transition does not reach it.
+    c = Copy(primitive("fs") + group("billing", primitive("vip"), primitive("app")),
+             order("fs", "billing") + location("fs", "alpha", 50) + location("billing", "beta", 50))
+    c.meta("vip", "is-managed", "false").create("resources", primitive("new"))
+    equal("a probe that finds nothing brings no further decision",
+          service(c.plan("standby", "alpha"), "fs")["changes"], "may")
+
 
 def restarts_in_turns():
     def steps(c, *words):
