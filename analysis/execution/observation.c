@@ -162,14 +162,50 @@ static void begin_service(observation_t *o, pe_sched *s, const pe_rsc *top)
     }
 }
 
+static void forget_service(observation_t *o, pe_sched *s, const pe_rsc *top)
+{
+    g_autoptr(GHashTable) parts = parts_of(s, top);
+    GHashTableIter iter;
+    gpointer name;
+
+    for (g_hash_table_iter_init(&iter, parts); g_hash_table_iter_next(&iter, &name, nullptr);) {
+        g_hash_table_remove(o->parts, name);
+    }
+    gpointer absence = g_hash_table_lookup(o->by_service, top->id);
+
+    g_hash_table_remove(o->worked, top->id);
+    g_hash_table_remove(o->by_service, top->id);
+    g_ptr_array_remove(o->absences, absence);
+}
+
+static bool is_all_managed(const pe_sched *s, const char *service)
+{
+    g_autoptr(GPtrArray) primitives = primitives_in(s, service);
+
+    for (guint i = 0; i < primitives->len; i++) {
+        if (!((const pe_rsc *)primitives->pdata[i])->managed) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Only what is unmanaged is probed. Any other service that has gone away meanwhile was really interrupted. */
+static bool was_really_interrupted(const observation_t *o, const pe_sched *s, const char *service)
+{
+    return g_hash_table_contains(o->by_service, service) && is_all_managed(o->plan->model, service) &&
+           is_all_managed(s, service);
+}
+
 void observation_correct(observation_t *o, pe_sched *s)
 {
-    g_hash_table_remove_all(o->parts);
-    g_hash_table_remove_all(o->worked);
-    g_hash_table_remove_all(o->by_service);
-    g_ptr_array_set_size(o->absences, 0);
     for (uint32_t i = 0; i < s->resources.n; i++) {
-        begin_service(o, s, s->resources.v[i]);
+        const pe_rsc *top = s->resources.v[i];
+
+        if (!was_really_interrupted(o, s, top->id)) {
+            forget_service(o, s, top);
+            begin_service(o, s, top);
+        }
     }
     o->parts_found = g_hash_table_size(o->parts);
 }

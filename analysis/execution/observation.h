@@ -36,8 +36,8 @@ observation_t *observation_new(plan_t *plan);
 void observation_free(observation_t *o);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(observation_t, observation_free)
 
-/* Probes have found where the services really run. That is no interruption, but how they were at the
- * beginning. */
+/* Probes have found where the unmanaged services really run. That is no interruption, but how they were at
+ * the beginning. */
 void observation_correct(observation_t *o, pe_sched *s);
 /* What that plan forecasts is no surprise either. */
 void observation_expect(observation_t *o, const plan_t *plan);

@@ -1,6 +1,7 @@
 /* progress_probe start|stop|cleanup RESOURCE CIB LATER...: makes the plan from the CIB, and follows its first
  * step through the later versions, and prints what the command would say of each. The CIBs are given as
- * texts. The DC is busy, unless the environment has DC_IS_IDLE. */
+ * texts. The DC is busy, unless the environment has DC_IS_IDLE. With PROBES_HAVE_ENDED, the last version is
+ * the result of probes, and the services that still count as interrupted are printed. */
 #include "config.h"
 
 #include <stdio.h>
@@ -9,6 +10,19 @@
 #include "lib/common/daemon/local_time.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
+
+static void end_probes(observation_t *observation, const char *text, struct iso_now now)
+{
+    XML_AUTO xmlNode *cib = xml_parse_input(text, NULL);
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .now = now});
+    const GPtrArray *absences = observation_absences(observation);
+
+    observation_correct(observation, s);
+    for (guint i = 0; i < absences->len; i++) {
+        printf("Interrupted: %s\n", ((const struct observed_absence *)absences->pdata[i])->service);
+    }
+    pe_free(s);
+}
 
 int main(int argc, char **argv)
 {
@@ -36,6 +50,9 @@ int main(int argc, char **argv)
         if (look.state == PROGRESS_FAILED) {
             puts("Failed");
         }
+    }
+    if (g_getenv("PROBES_HAVE_ENDED") != NULL) {
+        end_probes(observation, argv[argc - 1], input.now);
     }
     progress_free(progress);
     return 0;

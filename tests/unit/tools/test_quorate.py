@@ -360,6 +360,13 @@ def progress_lines():
           told("cleanup", "web", WEB, (cibs.history("web", failure + cibs.entry("web", "start")), absent),
                ("", absent), (cibs.ran("web", "monitor", expected=7, **pending), absent),
                (cibs.ran("web", "monitor", expected=7), absent)), [])
+    for managed, wanted in (("true", ["Interrupted: web"]), ("false", [])):
+        with mock.patch.dict(os.environ, PROBES_HAVE_ENDED="1"):
+            said = told("stop", "other", primitive("web", meta={"is-managed": managed}) + primitive("other"),
+                        (cibs.ran("web", "start"), cibs.ran("other", "start")),
+                        (cibs.ran("web", "stop"), cibs.ran("other", "start")))
+        equal(f"probes take back the interruption only of an unmanaged service: is-managed={managed}",
+              [line for line in said if line.startswith("Interrupted")], wanted)
 
     def verdicts(history, count="INFINITY", constraints="", **env):
         def version(resource, histories, fails="INFINITY", bans=""):
