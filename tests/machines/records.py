@@ -9,12 +9,15 @@ import time
 from lib.hosts import lab as L
 from lib.hosts import machine
 from lib.hosts import power
-from lib.tap import Failure, expect
+from lib.tap import expect
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS = ("%s.%d" % (machine.CONTROL_NET, L.HUB_OCTET), 2202)
 # A record is "FILE HOST RUN NUMBER". Writers on a cluster file system share one file, which they lock:
 # with O_APPEND, two nodes may choose the same offset.
+# A line has a size that divides a block. GFS2 writes a line that spans two blocks in two steps, so a reset
+# could leave its first part, and the next writer would continue that line.
+LINE_SIZE = 64
 WRITER = """#!/usr/bin/python3 -IS
 import fcntl, itertools, os, socket, sys, time
 file = os.open(sys.argv[1], os.O_WRONLY | os.O_CREAT)
@@ -22,15 +25,16 @@ os.fsync(os.open(os.path.dirname(sys.argv[1]), os.O_RDONLY))
 test = socket.socket(type=socket.SOCK_DGRAM)
 run = "%%s %%s %%s" %% (os.path.basename(sys.argv[1]), socket.gethostname(), os.urandom(4).hex())
 for number in itertools.count(1):
-    record = ("%%s %%d\\n" %% (run, number)).encode()
+    record = ("%%s %%d" %% (run, number)).encode()
+    line = record.ljust(%d) + b"\\n"
     fcntl.flock(file, fcntl.LOCK_EX)
     os.lseek(file, 0, os.SEEK_END)
-    os.write(file, record)
+    assert os.write(file, line) == len(line)
     os.fsync(file)
     fcntl.flock(file, fcntl.LOCK_UN)
     test.sendto(record, %r)
     time.sleep(0.5)
-""" % (ADDRESS,)
+""" % (LINE_SIZE - 1, ADDRESS)
 
 
 def install(host):
@@ -64,16 +68,15 @@ class Records:
         return max(b - a for a, b in zip(times, times[1:]))
 
     def expect_kept(self, host, files="/srv/data/*records"):
-        """A record need not begin its line: a writer that is reset can leave the first part of one that it
-        has not synced."""
+        """Each reported record is a whole line. A reset can leave zeros where one was not synced."""
         reported = [record for _, record in self.reported]
         expect(reported, "no record was reported")
-        kept = host.sh("cat " + files).stdout
-        lost = [record for record in reported if record + "\n" not in kept]
-        if lost:
-            offset = kept.find(reported[reported.index(lost[0]) - 1] + "\n")
-            raise Failure("%d of %d synced records are lost: %s\nThe files have at offset %d: %r" %
-                          (len(lost), len(reported), lost[:5], offset, kept[offset:offset + 200]))
+        lines = host.sh("cat " + files).stdout.replace("\0", "").splitlines(keepends=True)
+        damaged = [line for line in lines if len(line) != LINE_SIZE]
+        expect(not damaged, "%d lines are damaged: %s" % (len(damaged), damaged[:5]))
+        kept = {line.rstrip() for line in lines}
+        lost = [record for record in reported if record not in kept]
+        expect(not lost, "%d of %d synced records are lost: %s" % (len(lost), len(reported), lost[:5]))
 
     def expect_one_writer(self, file="records"):
         """Once a new writer has begun, the earlier one has written nothing."""
