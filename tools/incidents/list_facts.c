@@ -533,10 +533,12 @@ static void finish_entry(incident_list_t *list, struct entry *e)
     }
     for (unsigned i = 0; i < e->losses->len; i++) {
         const struct loss *loss = e->losses->pdata[i];
+        const char *node = loss->event->node;
+        bool may_have_asked =
+            own_line(e, node, FACT_OWN_FENCING_ASKED) != nullptr || account_of(e, node).is_incomplete;
 
         /* the witness of the loss may not have heard of that request */
-        loss->trouble->incomplete |= loss->trouble->kind == TROUBLE_LOST &&
-                                     own_line(e, loss->event->node, FACT_OWN_FENCING_ASKED) != nullptr;
+        loss->trouble->incomplete |= loss->trouble->kind == TROUBLE_LOST && may_have_asked;
         add_hint(list, e, loss);
     }
 }

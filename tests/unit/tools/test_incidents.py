@@ -342,6 +342,9 @@ def last_events():
     equal("a node that has asked for its own fencing may have been fenced before its loss",
           [told("*/trouble[@kind='lost']", running("db").fact(95, "a", kind).lost(100, "a"))
            for kind in ("own-fencing-asked", "token-lost")], [["a was lost or fenced"], ["a was lost"]])
+    equal("so may one whose disk may have refused that fact",
+          told("*/trouble[@kind='lost']", running("db").lost(100, "a").fact(110, "a", "heard", unwritten=95)),
+          ["a was lost or fenced"])
     equal("or one with an earlier request that was merged",
           told("*/trouble[@kind='lost']", running("db").lost(100, "a").fenced(103, "a", 102).fenced(
               103, "a", 60, client="stonith_admin.1")), ["a was lost or fenced"])
