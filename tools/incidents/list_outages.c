@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 
+#include "lib/common/results.h"
 #include "lib/common/text.h"
 
 /* A resource on a node. */
@@ -154,6 +155,14 @@ static void prolong(incident_list_t *list, struct place *place, enum role level,
             open->entry->disturbed = true;
         }
         begin_outage(list, place, level, step);
+    }
+}
+
+/* Its result has not arrived, so the service may have run. */
+static void note_lost_start(const struct service_state *s)
+{
+    for (const struct outage *o = s->open[STARTED]; o != nullptr; o = o->earlier) {
+        last_spell(o)->is_bound = true;
     }
 }
 
@@ -489,6 +498,9 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
         !(is_probe && place->service->open[wanted] != nullptr)) {
         prolong(list, place, wanted, &step);
     }
+    if (same_text(op->task, "start") && same_text(op->result, exec_status_str(EXEC_NOT_CONNECTED))) {
+        note_lost_start(place->service);
+    }
 }
 
 void list_apply_state(incident_list_t *list, const struct event *holds)
@@ -556,9 +568,7 @@ static void take_held(incident_list_t *list, const struct event *held, const str
     if (held->operation.starting && place->service->count[STARTED] == 0 && !place->service->is_deleted &&
         (is_later || held->operation.call == place->call)) {
         prolong(list, place, STARTED, step);
-        for (const struct outage *o = place->service->open[STARTED]; o != nullptr; o = o->earlier) {
-            last_spell(o)->is_bound = true; /* that start may have succeeded */
-        }
+        note_lost_start(place->service);
         place->when_lost = STARTED;
     }
 }

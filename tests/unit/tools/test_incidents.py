@@ -234,6 +234,11 @@ def losses():
     equal("an outage that a lost start has prolonged is not planned, and has only a bound",
           (told("*[@planned]", r), [s.get("up-to") for s in listed(r).iter("service")]),
           ([], ["true", "true"]))
+    for result, bound in ("Internal communication failure", "true"), ("error", None):
+        r = running().done(900, "a", "db", "stop", transition="1:x")
+        r.reason(900, "a", "db", "1:x", "stop", planned=True).failed(1000, "b", "db", "start", result=result)
+        equal("a failed start may have run the service only if its result was lost: " + result,
+              [s.get("up-to") for s in listed(r.done(1005, "c", "db", "start")).iter("service")], [bound] * 2)
     r = running("box").holds(12, "box", "db", guest=True).lost(1000, "a")
     equal("a guest's service goes down with the guest's host", entries(r), [("incident", ["box", "db"])])
     held = element("holds", at=1030, node="box", resource="db", role="started", call=9, guest=True)
