@@ -399,6 +399,9 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
     if (usual->has_event) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_AFTER_STOPS}, ORDER_OF_EVENTS);
     }
+    if (usual->has_event && play_variables(usual)->len > 0) {
+        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_DURING_MOVES}, ORDER_OF_EVENTS);
+    }
     if (usual->lacks_event) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_ONLY_ON_EVENTS},
                    "the cluster's next decision");

@@ -435,11 +435,24 @@ static bool has_ending_and_beginning(const xmlNode *graph)
     return ends && begins;
 }
 
-static void drop_beginnings(xmlNode *graph)
+static const char *resource_of(const xmlNode *synapse)
 {
+    return xml_id(xml_first(xml_first(xml_first(synapse, "action_set"), "rsc_op"), "primitive"));
+}
+
+static void drop_beginnings(xmlNode *graph, enum timing timing)
+{
+    g_autoptr(GHashTable) stopped = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, nullptr);
+
+    xml_foreach(synapse, graph, "synapse") {
+        if (same_text(task_of(synapse), "stop")) {
+            g_hash_table_add(stopped, g_strdup(resource_of(synapse)));
+        }
+    }
     for (xmlNode *synapse = xml_first(graph, "synapse"), *next; synapse != nullptr; synapse = next) {
         next = xml_next(synapse, "synapse");
-        if (is_beginning(synapse)) {
+        if (is_beginning(synapse) &&
+            (timing == DECIDES_AFTER_STOPS || g_hash_table_contains(stopped, resource_of(synapse)))) {
             xml_free(synapse);
         }
     }
@@ -515,9 +528,9 @@ void play_to_rest(struct play *play)
         }
         bool is_mixed = has_ending_and_beginning(s->graph);
 
-        was_cut = !was_cut && is_mixed && timing == DECIDES_AFTER_STOPS;
+        was_cut = !was_cut && is_mixed && (timing == DECIDES_AFTER_STOPS || timing == DECIDES_DURING_MOVES);
         if (was_cut) {
-            drop_beginnings(s->graph);
+            drop_beginnings(s->graph, timing);
         }
         quiet = execute(play, s) ? 0 : quiet + 1;
         play->has_event |= is_mixed && (p->round.has_event || p->round.has_probed);

@@ -20,7 +20,12 @@ enum conduct : uint8_t {
 
 /* When the DC decides. An event can make it decide again in the middle of a transition. Without any event, it
  * does not decide again after a transition, until cluster-recheck-interval has passed. */
-enum timing : uint8_t { DECIDES_UNTIL_REST, DECIDES_AFTER_STOPS, DECIDES_ONLY_ON_EVENTS };
+enum timing : uint8_t {
+    DECIDES_UNTIL_REST,
+    DECIDES_AFTER_STOPS,
+    DECIDES_DURING_MOVES, /* likewise, but the resources without a stop have started */
+    DECIDES_ONLY_ON_EVENTS,
+};
 
 struct variant {
     enum conduct conduct;

@@ -67,6 +67,13 @@ def forecasts():
     equal("a promotion score may come before pingd",
           service(c.plan("unstandby", "gamma"), "db-clone")["interrupted"], "may")
 
+    # shop leaves beta for the balance. If pingd comes before its start, web takes its place on gamma.
+    c = Copy(clone("pings", primitive("ping", PING)) + "".join(map(primitive, ("a", "b", "web", "shop"))),
+             needs("web", "pingd"), transient=scores(1, 1, None, name="pingd"), stickiness=0,
+             node_inner={"gamma": pairs("instance_attributes", "g", {"standby": "on"})})
+    equal("an attribute may come in the middle of a move",
+          service(c.plan("unstandby", "gamma"), "shop")["depends_on"], "the order of events")
+
     # The stop of fs waits for that of the unmanaged vip, so the first transition does not reach it.
     c = Copy(primitive("fs") + group("billing", primitive("vip"), primitive("app")),
              order("fs", "billing") + location("fs", "alpha", 50) + location("billing", "beta", 50))
