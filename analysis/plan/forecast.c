@@ -315,7 +315,8 @@ static bool has_open_promotion(const struct forecast_service *service)
 }
 
 /* The plays try only some of the nodes on which an agent may have an instance promoted. Whatever is colocated
- * with that role, or with such a service in turn, may be moved by the others. */
+ * with that role, or with such a service in turn, may be moved by the others. They also change an attribute
+ * on all nodes at once, whereas a service that needs it may follow it from node to node. */
 static void spread_doubt(struct forecast *f, const pe_rsc *r, bool only_of_role, const char *cause)
 {
     for (uint32_t i = 0; i < r->with_this.n; i++) {
@@ -334,7 +335,7 @@ static void spread_doubt(struct forecast *f, const pe_rsc *r, bool only_of_role,
     }
 }
 
-static void add_doubts(struct forecast *f, const pe_sched *end)
+static void add_doubts(struct forecast *f, const pe_sched *end, const char *variables)
 {
     for (guint i = 0; i < f->services->len; i++) {
         struct forecast_service *service = f->services->pdata[i];
@@ -345,6 +346,11 @@ static void add_doubts(struct forecast *f, const pe_sched *end)
         }
         if (r != NULL && has_open_promotion(service)) {
             spread_doubt(f, r, true, service->depends_on);
+        }
+        bool is_single = r != NULL && (r->variant == PE_PRIMITIVE || r->variant == PE_GROUP);
+
+        if (is_single && has_uncertain_action(service) && same_text(service->depends_on, variables)) {
+            spread_doubt(f, r, false, variables);
         }
     }
 }
@@ -406,7 +412,7 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_ONLY_ON_EVENTS},
                    "the cluster's next decision");
     }
-    add_doubts(f, usual->end);
+    add_doubts(f, usual->end, variables);
     return f;
 }
 

@@ -74,6 +74,12 @@ def forecasts():
     equal("an attribute may come in the middle of a move",
           service(c.plan("unstandby", "gamma"), "shop")["depends_on"], "the order of events")
 
+    c = Copy(clone("pings", primitive("ping", PING)) + WEB + primitive("shop"),
+             needs("web", "pingd") + colocation("shop", "web", 50), transient=scores(1, 1, 1, name="pingd"),
+             stickiness=0)
+    equal("what likes to be with web may follow it to the node that loses pingd last",
+          service(c.plan("restart", "pings", "--all-at-once"), "shop")["interrupted"], "may")
+
     # The stop of fs waits for that of the unmanaged vip, so the first transition does not reach it.
     c = Copy(primitive("fs") + group("billing", primitive("vip"), primitive("app")),
              order("fs", "billing") + location("fs", "alpha", 50) + location("billing", "beta", 50))
