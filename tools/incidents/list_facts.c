@@ -183,8 +183,7 @@ static void add_kept(incident_list_t *list, struct entry *e, struct fact_state *
 }
 
 /* How the witness of the loss saw the node leave its ring. If the fencing came first, that is no cause. */
-static void add_seen(struct entry *e, const struct fact_state *facts, const struct event *loss,
-                     struct trouble *line)
+static void add_seen(struct entry *e, const struct fact_state *facts, const struct event *loss)
 {
     long long asked = loss->loss.offline ? loss->loss.asked : 0;
 
@@ -194,10 +193,6 @@ static void add_seen(struct entry *e, const struct fact_state *facts, const stru
     for (unsigned i = 0; facts != nullptr && i < facts->kept->len; i++) {
         const struct node_fact *f = fact_at(facts->kept, i);
 
-        /* an agent outlives its fencer, and the next fencer does not know that request */
-        if (f->kind == FACT_FENCING_ASKED && same_name(f->text, loss->node) && f->at < loss->at) {
-            line->incomplete = line->kind == TROUBLE_LOST;
-        }
         if (!same_name(f->peer, loss->node) || (loss->loss.offline && f->at >= asked)) {
             continue;
         }
@@ -240,6 +235,27 @@ static void forget_tokens(incident_list_t *list, const struct event *loss)
     }
 }
 
+/* An agent outlives its fencer, and a fencer that has restarted knows no earlier request. So the witness of
+ * the loss may not know that some node had asked for the fencing. */
+static bool follows_request(const incident_list_t *list, const struct event *loss)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, list->nodes); g_hash_table_iter_next(&iter, nullptr, &value);) {
+        const struct fact_state *facts = ((const struct node_state *)value)->facts;
+
+        for (unsigned i = 0; facts != nullptr && i < facts->kept->len; i++) {
+            const struct node_fact *f = fact_at(facts->kept, i);
+
+            if (f->kind == FACT_FENCING_ASKED && same_name(f->text, loss->node) && f->at < loss->at) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* No ring reports the return of a remote node. */
 void list_forget_requests(incident_list_t *list, const char *target)
 {
@@ -271,8 +287,10 @@ void list_add_facts_of(incident_list_t *list, struct entry *e, const struct even
         entry_add(e, &shutdown);
     }
     if (event->kind == EVENT_LOST) {
-        add_seen(e, list_node(list, event->witness)->facts, event,
-                 list_node(list, event->node)->loss->trouble);
+        struct trouble *line = list_node(list, event->node)->loss->trouble;
+
+        line->incomplete |= line->kind == TROUBLE_LOST && follows_request(list, event);
+        add_seen(e, list_node(list, event->witness)->facts, event);
         forget_tokens(list, event);
     }
 }

@@ -353,10 +353,11 @@ def last_events():
     equal("or one with an earlier request that was merged",
           told("*/trouble[@kind='lost']", running("db").lost(100, "a").fenced(103, "a", 102).fenced(
               103, "a", 60, client="stonith_admin.1")), ["a was lost or fenced"])
-    equal("and so may one whose fencing the witness had asked for",
+    equal("and so may one whose fencing the witness or another node had asked for",
           [told("*/trouble[@kind='lost']",
-                running("db").fact(95, "b", "fencing-asked", text=target).lost(100, "a")) for target in "ac"],
-          [["a was lost or fenced"], ["a was lost"]])
+                running("db").fact(95, origin, "fencing-asked", text=target).lost(100, "a"))
+           for origin, target in ("ba", "ca", "bc")],
+          [["a was lost or fenced"], ["a was lost or fenced"], ["a was lost"]])
     held = element("holds", at=100, node="a", resource="db", role="started", call=1)
     equal("a service that was deleted and configured again goes down with its node",
           services(running("db").add("deleted", 50, resource="db").lost(100, "a", children=[held])),
