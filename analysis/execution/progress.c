@@ -46,6 +46,7 @@ void progress_inherit(progress_t *p, const progress_t *earlier)
         add_concern(p, id);
     }
     p->failures_seen = earlier->failures_seen;
+    p->change = earlier->change;
 }
 
 progress_t *progress_new(plan_t *plan, observation_t *observation)
@@ -53,6 +54,7 @@ progress_t *progress_new(plan_t *plan, observation_t *observation)
     progress_t *p = g_new(progress_t, 1);
 
     *p = (progress_t){.plan = plan,
+                      .change = plan,
                       .observation = observation,
                       .concerned = g_hash_table_new(g_str_hash, g_str_equal),
                       .redefined = plan_redefines(plan),
@@ -112,7 +114,7 @@ static xmlNode *as_scheduled(const progress_t *p, xmlNode *cib, xmlNode **copy)
 
 bool had_cause(const progress_t *p, const char *service, const char *code)
 {
-    const struct plan_input *input = &p->plan->input;
+    const struct plan_input *input = &p->change->input;
     XML_AUTO xmlNode *copy = nullptr;
     diagnosis_t *d =
         diagnosis_new(&(struct pe_input){.cib = as_scheduled(p, input->cib, &copy), .now = input->now});

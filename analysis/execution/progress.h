@@ -36,7 +36,7 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(progress_t, progress_free)
 /* Also awaits the services that a remainder of the plan concerns. replaces: it knows what the probes have
  * found, so its forecast now says which services have to work. */
 void progress_expect(progress_t *p, plan_t *remainder, bool replaces);
-/* Also awaits those of an earlier one. */
+/* Also awaits those of an earlier one, whose plan must outlive both. */
 void progress_inherit(progress_t *p, const progress_t *earlier);
 bool progress_concerns(const progress_t *p, const char *service);
 /* Whether the service has had a failure while it was concerned. */

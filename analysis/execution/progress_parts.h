@@ -15,6 +15,7 @@ struct expectation {
 
 struct progress {
     plan_t *plan;
+    const plan_t *change; /* the same, or on the way back the plan that is taken back */
     observation_t *observation;
     guint step;
     enum phase phase;
@@ -41,7 +42,7 @@ void add_concern(progress_t *p, const char *id);
 bool is_concerned(const progress_t *p, const pe_rsc *r); /* false for NULL */
 /* Returns whether it is no longer concerned. */
 bool drop_concern(progress_t *p, const char *id);
-/* Whether the service had a cause with that code when the plan was made. */
+/* Whether the service had a cause with that code before the change. */
 bool had_cause(const progress_t *p, const char *service, const char *code);
 
 /* ---- work.c: each text is a sentence on what is awaited, or NULL ---- */

@@ -1,7 +1,8 @@
 /* progress_probe start|stop|cleanup RESOURCE CIB LATER...: makes the plan from the CIB, and follows its first
  * step through the later versions, and prints what the command would say of each. The CIBs are given as
  * texts. The DC is busy, unless the environment has DC_IS_IDLE. With PROBES_HAVE_ENDED, the last version is
- * the result of probes, and the services that still count as interrupted are printed. */
+ * the result of probes, and the services that still count as interrupted are printed. With FIRST_CIB, the
+ * plan goes on from an earlier one for that CIB, as a way back does. */
 #include "config.h"
 
 #include <stdio.h>
@@ -39,6 +40,13 @@ int main(int argc, char **argv)
     g_autoptr(observation_t) observation = observation_new(plan);
     progress_t *progress = progress_new(plan, observation);
 
+    XML_AUTO xmlNode *first_cib = xml_parse_input(text_or(g_getenv("FIRST_CIB"), argv[3]), NULL);
+    g_autoptr(plan_t) first =
+        plan_new(&(struct plan_input){.cib = first_cib, .now = input.now, .is_live = true}, &intent);
+    progress_t *earlier = progress_new(first, observation);
+
+    progress_inherit(progress, earlier);
+    progress_free(earlier);
     progress_begin(progress, 0, cib, input.now);
     for (int i = 4; i < argc; i++) {
         XML_AUTO xmlNode *later = xml_parse_input(argv[i], NULL);

@@ -5,6 +5,7 @@ import pty
 import re
 import subprocess
 import sys
+import time
 from unittest import mock
 
 from lib import cibs, tap
@@ -404,6 +405,27 @@ def progress_lines():
     equal("a new failure is", verdicts(failed_with(None, call=9)), 1)
 
 
+def old_troubles():
+    def version(failures):
+        now = int(time.time())
+        failure = cibs.entry("web", "monitor", call=failures, rc=7, interval=10000, id="web_last_failure_0",
+                             last_rc_change=now)
+        web = cibs.history("web", (failure if failures else "") + cibs.entry("web", "start", call=9))
+        counts = {"fail-count-web#monitor_10000": failures, "last-failure-web#monitor_10000": now}
+        return cibs.cib(NODES[:1], primitive("fs") + WEB, order("fs", "web"),
+                        options={"stonith-enabled": "false"},
+                        running={"alpha": cibs.ran("fs", "start") + web},
+                        transient={"alpha": counts if failures else {}})
+
+    def is_given_up(**env):
+        return "kept failing before the change" in subprocess.run(
+            [os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "stop", "fs",
+             *map(version, range(5, 9))], env=os.environ | env, capture_output=True, text=True,
+            check=True).stdout
+    equal("a service that kept failing before the change is not awaited", is_given_up(), True)
+    equal("the way back awaits one that fails since the change", is_given_up(FIRST_CIB=version(0)), False)
+
+
 def statuses():
     c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
     left = {**cibs.UP, "crmd": "offline", "join": "down", "expected": "down"}
@@ -463,6 +485,6 @@ def usage():
 
 for test in (forecasts, restarts_in_turns, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away,
              ids, inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
-             progress_lines, shadow_copies, usage):
+             progress_lines, old_troubles, shadow_copies, usage):
     test()
 sys.exit(tap.finish())
