@@ -54,6 +54,9 @@ CASES = [
      "primitive vm remote-node=guest; attr a maintenance=true; vm@a probe=0; vm@b probe; guest@a@b probe; "
      "primitive db; db@a@b probe",
      "no start guest a; start db b"),
+    ("[migration-unheard] no history shows that db has migrated from x to a",
+     "member x; node x lost; primitive db allow-migrate=true; db@x start; db@a@b probe; prefer db b",
+     "stonith x < start db b; no monitor db a; no stop db a"),
     ("[removed-replica-killed]",
      PROBED + REMOTE + "far@a start; bundle box; primitive db in box; box-docker-1@far start; box-1@a start; "
      "history box-1 a container=box-docker-1 class=ocf provider=pacemaker type=remote; db@box-1 start",

@@ -7,6 +7,7 @@
  *
  * A live migration is modelled on libvirt's. From its beginning the target has a half-received guest, which
  * the agent calls running. If the migration breaks off, that guest stays until it is stopped. */
+#include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/fencing.h"
 
 #include "lib/common/results.h"
@@ -183,6 +184,7 @@ static void begin_to_receive(struct host *h, struct host *source, const char *na
     struct service *service = h->power ? service_get(h, name) : NULL;
 
     h->awaits_migration = true;
+    claims_see_migration(source, h, name);
     if (service != NULL && service->state == SERVICE_STOPPED) {
         service->half_received = true;
         service->stop_owed_by = NULL;
@@ -256,6 +258,8 @@ void service_is_monitored(struct host *h, const char *name)
 
     if (is_missed && has_expired_at_once(h->cluster, service)) {
         excuse(h->cluster, KNOWN("failed-migration-expires"));
+    } else if (is_missed && same_text(h->unheard_arrival, name)) {
+        excuse(h->cluster, KNOWN("migration-unheard"));
     } else if (is_missed) {
         cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
     }

@@ -34,6 +34,43 @@ static bool is_in_ring_of(const struct host *h, const struct host *other)
     return node_list_has(&h->node->installed->members, other->node->id);
 }
 
+static bool knows_of_arrival(struct host *h, const struct host *target, const char *rsc)
+{
+    xml_foreach(claim, claims_of(based_cib(h)), "claim") {
+        if (stands_for(xml_get(claim, "rsc"), rsc) && same_text(xml_get(claim, "node"), target->name) &&
+            xml_get(claim, "from") != NULL && !claim_is_released(claim)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void claims_see_migration(struct host *source, struct host *target, const char *rsc)
+{
+    bool is_own_request =
+        !host_is_remote(source) && controld_core(source) != NULL && crmd_is_dc(controld_core(source));
+
+    if (is_own_request && !host_is_remote(target) && is_in_ring_of(source, target) &&
+        knows_of_arrival(source, target, rsc)) {
+        target->unheard_arrival = g_intern_string(rsc);
+    }
+}
+
+static void hear_of_arrivals(struct world *c)
+{
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        if (h->unheard_arrival == NULL) {
+            continue;
+        }
+        const struct service *service = service_find(h, h->unheard_arrival);
+        bool is_there = service != NULL && (service_active(service) || service->half_received);
+
+        if (!is_there || knows_of_arrival(h, h, h->unheard_arrival)) {
+            h->unheard_arrival = NULL;
+        }
+    }
+}
+
 /* Not a DC that is paused, or cut off and has yet to notice, nor one whose partition has just met another. */
 static bool decides(struct host *h)
 {
@@ -91,6 +128,14 @@ static bool is_removed_and_forgotten(const xmlNode *cib, const struct host *h, c
     return same_text(rsc, "extra") && h->history_lost_at != 0 && xml_find(resources, NULL, "id", rsc) == NULL;
 }
 
+static const struct known_fault *cause_of_missing_claim(const struct host *h, const struct service *service)
+{
+    if (service->was_overlooked) {
+        return KNOWN("former-values");
+    }
+    return same_text(h->unheard_arrival, service->name) ? KNOWN("migration-unheard") : NULL;
+}
+
 static void check_host(struct host *dc, struct host *h)
 {
     GHashTableIter iter;
@@ -107,7 +152,7 @@ static void check_host(struct host *dc, struct host *h)
             !sbd_records_left(based_cib(dc), h, service->name) &&
             !is_removed_and_forgotten(based_cib(dc), h, service->name) &&
             !is_unknown(based_cib(dc), h, service->name)) {
-            fail_unless_known(h->cluster, service->was_overlooked ? KNOWN("former-values") : NULL, dc,
+            fail_unless_known(h->cluster, cause_of_missing_claim(h, service), dc,
                               "%s is %s on %s without a claim", service->name,
                               service_state_name(service->state), h->name);
         }
@@ -116,6 +161,7 @@ static void check_host(struct host *dc, struct host *h)
 
 void claims_check(struct world *c, const struct daemon *d)
 {
+    hear_of_arrivals(c);
     for (unsigned i = 0; i < c->n && c->plan.fencing; i++) {
         if (!decides(&c->host[i]) || !daemon_of(&c->host[i], BASED)->serving) {
             continue;

@@ -250,6 +250,7 @@ struct host {
     bool search_was_dropped;        /* and its connection has migrated meanwhile */
     bool outran_cib;                /* a remote node has answered its host before that host's CIB */
     bool is_unmet;                  /* it has not joined a DC since all CIB managers were down at once */
+    const char *unheard_arrival;    /* a service migrates here, whose claim only its source has got */
     uint64_t stop_failed_at;        /* an agent could not stop something here; 0 = never in this boot */
 };
 

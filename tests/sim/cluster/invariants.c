@@ -3,6 +3,7 @@
 
 #include <stdarg.h>
 #include "cib/document/version.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/controld.h"
@@ -65,6 +66,9 @@ static const struct known_fault *cause_of_copy(struct host *h, struct host *othe
 {
     if (copy->was_overlooked) {
         return KNOWN("former-values");
+    }
+    if (same_text(other->unheard_arrival, copy->name)) {
+        return KNOWN("migration-unheard");
     }
     return is_unmet_guest_in_maintenance(h, other) ? KNOWN("guest-unmet-in-maintenance") : NULL;
 }

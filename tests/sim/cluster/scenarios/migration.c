@@ -301,6 +301,26 @@ static bool cut_off_before_its_move(struct world *c)
     return fetch(c, third(c, dc, target));
 }
 
+/* The token still passes, so the DC gets its own claim, and has missed no node when it begins. */
+static bool unheard_before_its_move(struct world *c)
+{
+    struct host *dc = dc_of(c), *target = not_dc(c), *other = third(c, dc, target);
+
+    expect_fault(KNOWN("migration-unheard"));
+    if (!fetch(c, dc)) {
+        return false;
+    }
+    c->sim->link[dc->index][target->index].no_multicast = true;
+    c->sim->link[dc->index][other->index].no_multicast = true;
+    admin_move(dc, "single1", target->name);
+    for (unsigned ms = 0; ms < 1000 && !service_find(target, "single1")->half_received; ms++) {
+        cluster_advance(c, SIM_MS);
+    }
+    isolate(dc);
+    seconds(c, 120);
+    return true;
+}
+
 /* Returns the target, which has a half-received guest, when the source has lost its power. */
 static struct host *lose_source(struct world *c, bool source_is_dc)
 {
@@ -560,6 +580,8 @@ const struct scenario migration_scenarios[] = {
      "a service arrives on its target after another partition has stopped it there"},
     {"migration/dc-cut-off", 54, 3, &moving, cut_off_before_its_move,
      "a DC that is cut off starts no live migration"},
+    {"migration/dc-unheard", 54, 3, &moving, unheard_before_its_move,
+     "a DC whose messages are lost starts a live migration, and is then cut off"},
     {"migration/onward-from-doubted-node", 58, 4, &two_moving_unfenced, moves_on_from_a_doubted_node,
      "a service has migrated onward from a node whose history is in doubt"},
     {"migration/source-refreshed", 62, 4, &moving, source_is_refreshed_before_it_joins,
