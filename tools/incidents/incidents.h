@@ -9,6 +9,7 @@
 #define TOOLS_INCIDENTS_H
 
 #include <glib.h>
+#include <stdint.h>
 
 #include "lib/common/xml/xml.h"
 

@@ -173,7 +173,8 @@ static void see_unwatched(incident_list_t *list, struct node_state *n, const str
     if (!n->is_absent && !watcher->is_absent && (has_restarted || !has_word(ring->members, watcher->name))) {
         long long since = has_restarted ? MAX(watcher->begin->begin.since, n->told->at) : watcher->last->at;
 
-        list_add_gap(list, &(struct event){EVENT_GAP, n->name, .at = since, .gap = {ring->at, GAP_OF_NODE}});
+        list_add_gap(list, &(struct event){EVENT_GAP, n->name, .at = since,
+                                           .gap = {.end = ring->at, .scope = GAP_OF_NODE}});
         list_apply_gap(list, n->name);
     }
     n->told = ring;
