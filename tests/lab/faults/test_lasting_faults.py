@@ -22,7 +22,9 @@ COMMANDS = {"based": "cibadmin -Q", "attrd": "attrd_updater -N node1 -n note -U 
 
 @contextlib.contextmanager
 def hanging(host, *daemons):
+    """systemd would end the fault after 35 s, by replacing pacemakerd."""
     programs = [*("pacemaker-" + daemon for daemon in daemons), "pacemakerd"]
+    host.run("systemctl", "service-watchdogs", "no")
     try:
         for program in reversed(programs):
             os.kill(pauses.process(host, program), signal.SIGSTOP)
@@ -30,6 +32,8 @@ def hanging(host, *daemons):
     finally:
         for pid in filter(None, (pauses.process(host, program) for program in programs)):
             os.kill(pid, signal.SIGCONT)
+        if host.running():
+            host.run("systemctl", "service-watchdogs", "yes", check=False)      # it may be booting
 
 
 @contextlib.contextmanager
