@@ -487,7 +487,8 @@ static void add_hint(incident_list_t *list, struct entry *e, const struct loss *
     }
     if (n->loss == loss && (n->last == nullptr || n->last->index < event->index)) {
         hint.kind = HINT_AWAITED;
-    } else if (a.boot != nullptr && a.boot->at + longest_silence(event) < event->at) {
+    } else if (a.boot != nullptr &&
+               (a.boot->at <= loss->earlier_boot || a.boot->at + longest_silence(event) < event->at)) {
         return; /* these lines are of an earlier loss */
     } else if (a.boot != nullptr && a.causes == 0 &&
                event->at - a.boot->fact.alive > longest_silence(event)) {

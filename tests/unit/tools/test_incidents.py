@@ -344,6 +344,11 @@ def last_events():
 
     equal("what a node saw before a boot gives no hint for a later loss",
           [hints("one"), hints("two")], [1, 0])
+    r = running("db").fact(80, "c", "recorder-started", text="one", number=80).fact(85, "c", "heard")
+    r.fact(90, "c", "recorder-started", text="two", number=90).begin(92, "c", "two", since=85)
+    r.lost(100, "c").view("members", 101, None, witness="c", quorum=None)
+    equal("nor does that boot, however short the time until the loss",
+          told("*/trouble[@fact='halted']", r), [])
     equal("a node that has asked for its own fencing may have been fenced before its loss",
           [told("*/trouble[@kind='lost']", running("db").fact(95, "a", kind).lost(100, "a"))
            for kind in ("own-fencing-asked", "token-lost")], [["a was lost or fenced"], ["a was lost"]])
