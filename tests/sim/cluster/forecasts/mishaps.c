@@ -19,16 +19,20 @@ enum kind : uint8_t {
 };
 
 static const struct mishap_facts facts[KINDS] = {
-    [NO_MISHAP] = {"nothing fails", true},
-    [NEW_VALUE_IS_WRONG] = {"the new value is wrong", true},
-    [NEW_VALUE_CRASHES] = {"it crashes with the new value", true, true},
-    [BROKEN_ON_TARGET] = {"it is broken on its target", true},
-    [CRASHES_ON_TARGET] = {"it crashes on its target", true, true},
-    [BROKEN_ELSEWHERE] = {"it is broken elsewhere", true},
-    [BROKEN_EVERYWHERE] = {"it is broken everywhere"},
-    [FAILS_ONCE] = {"it fails once"},
-    [STOP_FAILS] = {"its stop fails"},
-    [POWER_FAILS] = {"a node loses power"},
+    [NO_MISHAP] = {.name = "nothing fails", .spares_the_past = true},
+    [NEW_VALUE_IS_WRONG] = {.name = "the new value is wrong", .spares_the_past = true},
+    [NEW_VALUE_CRASHES] = {.name = "it crashes with the new value",
+                           .spares_the_past = true,
+                           .needs_watching = true},
+    [BROKEN_ON_TARGET] = {.name = "it is broken on its target", .spares_the_past = true},
+    [CRASHES_ON_TARGET] = {.name = "it crashes on its target",
+                           .spares_the_past = true,
+                           .needs_watching = true},
+    [BROKEN_ELSEWHERE] = {.name = "it is broken elsewhere", .spares_the_past = true},
+    [BROKEN_EVERYWHERE] = {.name = "it is broken everywhere"},
+    [FAILS_ONCE] = {.name = "it fails once"},
+    [STOP_FAILS] = {.name = "its stop fails"},
+    [POWER_FAILS] = {.name = "a node loses power"},
 };
 
 /* A run has its own process. */
