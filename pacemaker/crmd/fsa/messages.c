@@ -464,6 +464,10 @@ static bool handle_cluster_request(struct crmd *c, xmlNode *msg, enum fsa_cause 
         remote_record_maintenance(c, message_data(msg));
     } else if (is_system(task, "remote_state")) {
         remote_state_message(c, msg);
+        /* A guest stays a member when its host is lost, and may have had no history to erase. */
+        if (xml_get_true(msg, "new_executor") && crmd_has(c, F_THE_DC)) {
+            te_remote_integrated(c);
+        }
     } else if (is_system(task, "noop") && xml_get_true(msg, "leaves-busy")) {
         expectation_step(peers_find(c->peers, 0, xml_get(msg, "src")), ON_UNCLEAN);
     } else if (is_system(task, "noop") && xml_get(msg, REMOTE_LISTENS) != nullptr && crmd_has(c, F_THE_DC)) {

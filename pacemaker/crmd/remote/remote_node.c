@@ -3,7 +3,6 @@
 #include "pacemaker/crmd/remote/remote_private.h"
 
 #include "lib/common/config/may_run.h"
-#include "pacemaker/crmd/transition/transition.h"
 
 enum remote_news {
     NEWS_DOWN,
@@ -44,17 +43,13 @@ static void write_remote_state(struct crmd *c, const char *name, const char *fen
 }
 
 /* Nobody reports the end of a connection whose host is lost, so a node can reboot and stay a member.
- * It has then joined when its new executor is reached, and a fencing that began earlier does not count. It
- * is to be probed, and if it had no history to erase, nothing else makes the DC decide. */
+ * It has then joined when its new executor is reached, and a fencing that began earlier does not count. */
 static void set_remote_state(struct crmd *c, const char *name, enum remote_news news)
 {
     peer_t *peer = peers_get_remote(c->peers, name);
 
     if (peer != NULL && news == NEWS_RESTARTED) {
         peer->when_member = c->ops.wall(c->arg);
-        if (peer->state == PEER_MEMBER) {
-            te_remote_integrated(c);
-        }
     }
     peers_set_state(c->peers, peer, news == NEWS_DOWN ? PEER_LOST : PEER_MEMBER, 0, c->ops.wall(c->arg));
 }

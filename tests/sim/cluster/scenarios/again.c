@@ -75,7 +75,12 @@ static bool host_of_unprobed_guest_is_fenced(struct world *c)
     seconds(c, 1);
     admin_attribute(h, "terminate", "true");
     seconds(c, 60);
-    return reached(c, "Scheduling again: %s");
+    const xmlNode *status = xml_first(based_cib(dc_of(c)), "status");
+    const xmlNode *lrm = xml_first(xml_find(status, "node_state", "uname", GUEST_NAME), "lrm");
+
+    return expect(c, c->fencings > 0, "the host was not fenced") &&
+           expect(c, xml_find(xml_first(lrm, "lrm_resources"), "lrm_resource", "id", "single1") != nullptr,
+                  "the guest was not probed");
 }
 
 /* A decision after the connection's stop would start a second copy. */
