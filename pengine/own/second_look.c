@@ -27,7 +27,11 @@ static bool leaves_work(pe_sched *s, const pe_action *a)
     if ((a->flags & AF_DANGLE) && pe_actions_of(a->rsc, TASK_RELOAD)->n > 0) {
         return true;
     }
-    /* 5. The history of a failed orphan is deleted only when that has stopped. */
+    /* 5. Without quorum, an unfinished live migration ends with only the stop on its source. */
+    if (!s->quorum && a->task == TASK_STOP && a->rsc != nullptr && a->rsc->partial_target != nullptr) {
+        return true;
+    }
+    /* 6. The history of a failed orphan is deleted only when that has stopped. */
     return a->task == TASK_STOP && a->rsc != nullptr && a->rsc->failed && a->rsc->orphan;
 }
 

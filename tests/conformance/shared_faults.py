@@ -47,6 +47,14 @@ CASES = [
      "attr c fail-count-far#monitor_10000=1 last-failure-far#monitor_10000=100; "
      "primitive db; op db monitor on-fail=fence; db@c start, monitor=7; prefer db far",
      "stonith c; no start far a; no start far b; no start db far; no start db a; no start db b"),
+    ("[pending-instance-takes-node]",
+     PROBED + "member c; node c crmd=offline join=down -expected; clone cl; primitive db in cl; "
+     "db@c start; db@a start",
+     "no start db b"),
+    ("[migration-without-quorum] only the next decision stops db on the target",
+     "cib have-quorum=0; primitive db allow-migrate=true; db@b probe; db@a start, migrate_to to=b; "
+     "prefer db b",
+     "stop db a; no stop db b"),
     ("[handover-interrupted]",
      PROBED + REMOTE + "primitive db; db@far start; far@a migrate_to to=b; far@b probe",
      "stonith far"),

@@ -202,6 +202,24 @@ static bool parameter_changes_during_a_migration(struct world *c)
     return reached(c, "Scheduling again: %s");
 }
 
+/* [migration-without-quorum] The loss interrupts the transition before migrate_from. */
+static bool quorum_is_lost_during_a_migration(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, nullptr);
+
+    c->plan.move_s = 15;
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 2);
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        if (h != source && h != target) {
+            host_power_off(h, "power fails");
+        }
+    }
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == nullptr, "the service runs without quorum") &&
+           reached(c, "Scheduling again: %s");
+}
+
 const struct scenario again_scenarios[] = {
     {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
      "the service of a node that is lost in maintenance starts after the fencing"},
@@ -217,6 +235,8 @@ const struct scenario again_scenarios[] = {
      "a change of parameters erases a failure whose recovery had not begun"},
     {"again/reload-after-migration", 1, 3, &moving_and_reloading, parameter_changes_during_a_migration,
      "a parameter that changes during a live migration is reloaded on the target"},
+    {"again/migration-without-quorum", 1, 4, &moving, quorum_is_lost_during_a_migration,
+     "a service that arrives after the loss of quorum is stopped on the target"},
     {"again/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
      "a renamed claim is released when its probe has run under another name"},
     {"again/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
