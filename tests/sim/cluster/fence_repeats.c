@@ -41,12 +41,22 @@ static bool lacks_proof(const struct host *h)
            reports_owner_was_lost(h, last->at) || last->agent_failed || last->timed_out;
 }
 
+/* 1. beta's agent is slow to fail for a request of alpha, and alpha is lost meanwhile.
+ * 2. The next DC cannot get the result of that request, so it asks anew, and gamma runs the agent.
+ * 3. beta makes its second attempt before gamma's agent has answered. */
+static bool repeats_overtaken_attempt(struct host *asker, const struct host *h)
+{
+    const struct last_order *last = last_order_for(h);
+
+    return last->overtaken == daemon_of(asker, FENCED) && !last->agent_ended;
+}
+
 static bool must_fence_own_partition(const struct host *asker)
 {
     return same_text(asker->cluster->plan.no_quorum_policy, "suicide") && !host_quorate(asker);
 }
 
-static const struct known_fault *known_cause(const struct host *h)
+static const struct known_fault *known_cause(struct host *asker, const struct host *h)
 {
     const struct last_order *last = last_order_for(h);
 
@@ -56,10 +66,13 @@ static const struct known_fault *known_cause(const struct host *h)
     if (last->target_served || last->target_was_cut) {
         return KNOWN("returned-node-serves");
     }
-    return reports_request_crossed(h, last->at, last->crossed_at) ? KNOWN("request-not-merged") : NULL;
+    if (reports_request_crossed(h, last->at, last->crossed_at) || repeats_overtaken_attempt(asker, h)) {
+        return KNOWN("request-not-merged");
+    }
+    return NULL;
 }
 
-static void check_not_again(const struct host *asker, const struct host *h)
+static void check_not_again(struct host *asker, const struct host *h)
 {
     struct world *c = h->cluster;
     bool rebooted = !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
@@ -71,7 +84,7 @@ static void check_not_again(const struct host *asker, const struct host *h)
     if (lacks_proof(h) || must_fence_own_partition(asker)) {
         return;
     }
-    const struct known_fault *cause = known_cause(h);
+    const struct known_fault *cause = known_cause(asker, h);
 
     if (cause != NULL) {
         excuse(c, cause);
@@ -97,12 +110,15 @@ static bool may_await_migration(struct host *asker, const struct host *target)
 void fence_order_begins(struct host *asker, const struct host *target)
 {
     const struct daemon *fencer = daemon_of(asker, FENCED);
+    const struct last_order former = *last_order_for(target);
+    bool is_abandoned = former.agent_failed && reports_owner_was_lost(target, former.at);
 
     check_not_again(asker, target);
     *last_order_for(target) = (struct last_order){
         .at = asker->cluster->sim->now,
         .fencer = fencer,
         .fencer_life = fencer->life,
+        .overtaken = is_abandoned ? former.fencer : nullptr,
         .successes_before = target->successes_reported,
         .met_migration = may_await_migration(asker, target),
         .target_returned = reports_returned_since_request(target), /* while the order waited for its turn */

@@ -62,6 +62,9 @@ struct last_order {
     uint64_t crossed_at; /* when a controller heard of its success, and had an open request of its own */
     bool timed_out;      /* a fencer has reported a timeout before the agent had ended */
 
+    /* The fencer that may still repeat an earlier order, although the owner of that request is lost. */
+    const struct daemon *overtaken;
+
     /* What the target has done before any fencer had reported a success. */
     bool target_returned; /* to a ring; the following only after that */
     bool target_served, target_was_cut;

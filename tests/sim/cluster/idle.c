@@ -190,6 +190,14 @@ static bool awaits_remote_reboot(const struct host *dc)
     return false;
 }
 
+/* A remote node is out of reach too while its connection is on an unclean node. */
+static bool is_lost(const pe_node *n)
+{
+    bool is_connected = n->conn != nullptr && n->conn->running.n > 0;
+
+    return n->unclean || (is_connected && n->conn->running.v[0]->unclean);
+}
+
 /* Each decision probes the target of a migration whose source is lost, but no result counts before that is
  * fenced. Without quorum the probe brings nothing forward. */
 static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNode *work)
@@ -199,7 +207,7 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
         const pe_node *source = pe_node_by_name(s, xml_get(claim, "from"));
         g_autofree char *probe = g_strdup_printf("%s_monitor_0", xml_get(claim, "rsc"));
 
-        if (source != NULL && source->unclean && same_text(xml_get(work, "operation_key"), probe)) {
+        if (source != NULL && is_lost(source) && same_text(xml_get(work, "operation_key"), probe)) {
             return !host_quorate(dc);
         }
     }
@@ -249,6 +257,23 @@ static bool was_blocked_by_unmanaged_member(struct host *dc, const pe_sched *s, 
     return false;
 }
 
+/* The work starts an instance of a clone, and another instance of it runs on a pending node. */
+static bool starts_beside_pending_instance(const pe_sched *s, const xmlNode *work)
+{
+    const char *instance = xml_get(xml_first(work, "primitive"), "long-id");
+    pe_rsc *rsc = instance != nullptr ? pe_rsc_by_id(s, instance) : nullptr;
+
+    if (rsc == nullptr || !same_text(xml_get(work, "operation"), "start") || !pe_is_clone(pe_top(rsc))) {
+        return false;
+    }
+    for (uint32_t i = 0; i < pe_top(rsc)->running.n; i++) {
+        if (pe_top(rsc)->running.v[i]->pending) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -272,6 +297,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (stops_former_instance(last_graph(dc)->xml, target, work)) {
         return KNOWN("former-instance-takes-stop");
+    }
+    if (starts_beside_pending_instance(s, work)) {
+        return KNOWN("pending-instance-takes-node");
     }
     return NULL;
 }

@@ -92,12 +92,26 @@ static bool is_last_host_of_connection(struct healthy *m, const struct host *h)
            (connection->is_disabled || other_hosts == 0);
 }
 
+static bool lacks_replica(struct healthy *m, struct unit *bundle)
+{
+    unsigned running = 0;
+
+    for (unsigned i = 0; i < REPLICAS; i++) {
+        foreach_copy(copy, m, &bundle->members[i]) {
+            running += copy->role != DOWN;
+        }
+    }
+    return running < REPLICAS;
+}
+
 /* A maintenance during the cluster's start holds instances back. Their late start restarts what is ordered
- * after the whole clone, as the configuration asks. */
+ * after the whole clone or bundle, as the configuration asks. */
 static void release_followers_of_late_instances(struct healthy *m, const struct host *h)
 {
     foreach_unit(u, m) {
-        if (m->round == 0 && is_cloned(u) && u->members[u->n_members - 1].on[h->index].role == DOWN) {
+        bool lacks_instance = is_cloned(u) && u->members[u->n_members - 1].on[h->index].role == DOWN;
+
+        if (m->round == 0 && (lacks_instance || (u->kind == BUNDLE && lacks_replica(m, u)))) {
             release(m, u->followers);
         }
     }
