@@ -107,7 +107,7 @@ def run_unless_passed(test: str, args: argparse.Namespace) -> Outcome:
         return run_test(test, args)
     record = os.path.join(args.passed, file_name(test) + ".json")
     if os.path.exists(record):
-        print(f"   {test} has passed before", flush=True)
+        print(f"   {test} has passed before\n", end="", flush=True)  # one write: threads share the output
         with open(record) as file:
             return Outcome(**json.load(file))
     outcome = run_test(test, args)
