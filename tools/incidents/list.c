@@ -153,6 +153,7 @@ struct entry *entry_take(incident_list_t *list, struct entry *e, const struct ev
     e->at = incident || !e->incident ? MIN(e->at, event->at) : e->at;
     e->end = MAX(e->end, event->at + event->took_ms / 1000);
     e->last_index = event->index;
+    list->troubled = e->incident ? e : list->troubled;
     e->last_tick = MAX(e->last_tick, event->tick);
     if (event->resource != NULL) {
         g_hash_table_add(e->named, (gpointer)event->resource);

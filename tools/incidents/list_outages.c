@@ -237,7 +237,7 @@ static void end_outage(incident_list_t *list, struct place *place, enum role lev
          outage = g_steal_pointer(&outage->earlier)) {
         end_spell(list, outage, place, step);
         if (!outage->entry->incident && has_met_fault(list, place->service, last_spell(outage)->down) &&
-            (!outage_was_to_last(outage) || entry_is_recent(list->incident, step->event))) {
+            (!outage_was_to_last(outage) || entry_is_recent(list->troubled, step->event))) {
             outage->entry->disturbed = true;
         }
     }

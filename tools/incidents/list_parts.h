@@ -162,6 +162,7 @@ struct incident_list {
     GHashTable *transitions;      /* list.c */
     struct entry *activity;       /* the latest, unless an incident has begun since */
     struct entry *incident;       /* the latest */
+    struct entry *troubled;       /* the incident with the latest event; it may have begun earlier */
     struct entry *blackout;       /* the latest of nodes that went down unseen */
     const struct event *loss;     /* the latest */
     unsigned gaps_ended;

@@ -423,6 +423,11 @@ def reasons():
           [heading_after(lambda r: r),
            heading_after(lambda r: r.fact(1005, "c", "recorder-started", text="2"))],
           ["Planned activity", "Activity"])
+    r = running().reason(900, "a", "db", "1:x", "stop", planned=True)
+    r.done(900, "a", "db", "stop", transition="1:x").lost(1000, "c").failed(1100, "b", "www", "start")
+    r.fenced(1300, "c").done(1301, "a", "db", "start", transition="9:x")
+    equal("a start that follows the late fencing of an earlier incident may have waited for it",
+          told("activity[service]", r)[0], "Activity")
     r = running().change(500, "0.9", ("changed port of primitive db from 1 to 2", "db"))
     r.change(999, "0.10", ("changed maintenance-mode of the cluster from 1 to 0", None))
     r.reason(1000, "a", "db", "7:x", "restart", cause="definition", after="0.9", version="0.10")
