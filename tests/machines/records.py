@@ -16,7 +16,8 @@ ADDRESS = ("%s.%d" % (machine.CONTROL_NET, L.HUB_OCTET), 2202)
 # A record is "FILE HOST RUN NUMBER". Writers on a cluster file system share one file, which they lock:
 # with O_APPEND, two nodes may choose the same offset.
 # A line has a size that divides a block. GFS2 writes a line that spans two blocks in two steps, so a reset
-# could leave its first part, and the next writer would continue that line.
+# can leave its first part, and the next writer would continue that line. That needs no cluster: it happens
+# on one machine with lock_nolock too.
 LINE_SIZE = 64
 WRITER = """#!/usr/bin/python3 -IS
 import fcntl, itertools, os, socket, sys, time
