@@ -42,7 +42,7 @@ static bool lacks_proof(const struct host *h)
 }
 
 /* 1. beta's agent is slow to fail for a request of alpha, and alpha is lost meanwhile.
- * 2. The next DC cannot get the result of that request, so it asks anew, and gamma runs the agent.
+ * 2. The next DC cannot get the result of that request, so it asks again, and gamma runs the agent.
  * 3. beta makes its second attempt before gamma's agent has answered. */
 static bool repeats_overtaken_attempt(struct host *asker, const struct host *h)
 {
