@@ -208,19 +208,23 @@ bool status_brief(const struct status_view *v, pe_rsc **list, uint32_t n)
 
     for (uint32_t i = 0; i < n; i++) {
         pe_rsc *r = list[i];
+        bool is_active = false;
         char *agent;
 
-        if (r->variant != PE_PRIMITIVE || (r->orphan && r->role == ROLE_STOPPED) ||
-            !status_rsc_wanted(v, r)) {
+        if (r->variant != PE_PRIMITIVE || !status_rsc_wanted(v, r)) {
             continue;
         }
         agent = agent_text(r);
         for (uint32_t k = 0; k < r->running.n; k++) {
-            if (status_node_wanted(v, r->running.v[k]->name) && node_counts(r, r->running.v[k])) {
+            if (!node_counts(r, r->running.v[k])) {
+                continue;
+            }
+            is_active = true;
+            if (status_node_wanted(v, r->running.v[k]->name)) {
                 brief_row(&b, agent, r->running.v[k]->name)->active++;
             }
         }
-        if (r->running.n == 0) {
+        if (!is_active) {
             brief_row(&b, agent, NULL);
         }
         free(agent);
