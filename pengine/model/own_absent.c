@@ -6,15 +6,19 @@ bool own_has_left_in_maintenance(const pe_node *n)
     return n->maintenance && n->type != PE_REMOTE && (!n->online || n->pending) && !n->unclean;
 }
 
+bool own_quorum_lets_run(const pe_sched *s)
+{
+    return s->quorum || s->no_quorum_policy == QUORUM_IGNORE || s->no_quorum_policy == QUORUM_FREEZE;
+}
+
 bool own_is_done_on_absent_node(const pe_sched *s, const pe_action *a)
 {
     if (a->rsc == nullptr || a->node == nullptr || !own_has_left_in_maintenance(a->node)) {
         return false;
     }
     bool is_done = a->task == TASK_START || (a->task == TASK_PROMOTE && a->rsc->role == ROLE_PROMOTED);
-    bool may_run = s->quorum || s->no_quorum_policy == QUORUM_IGNORE || s->no_quorum_policy == QUORUM_FREEZE;
 
-    return is_done && may_run && !a->rsc->failed && pe_runs_on(a->rsc, a->node);
+    return is_done && own_quorum_lets_run(s) && !a->rsc->failed && pe_runs_on(a->rsc, a->node);
 }
 
 /* The node's connection has to move or restart, and cannot start again. */

@@ -360,6 +360,7 @@ void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority
 
 /* ---- own_absent.c ---- */
 bool own_has_left_in_maintenance(const pe_node *n);
+bool own_quorum_lets_run(const pe_sched *s); /* what is active may stay so */
 /* The start or promotion that stands for what the resource already does on such a node. */
 bool own_is_done_on_absent_node(const pe_sched *s, const pe_action *a);
 bool own_goes_on_running(const pe_sched *s, const pe_action *start); /* although that cannot run */

@@ -28,7 +28,8 @@ static bool leaves_work(pe_sched *s, const pe_action *a)
         return true;
     }
     /* 5. Without quorum, an unfinished live migration ends with only the stop on its source. */
-    if (!s->quorum && a->task == TASK_STOP && a->rsc != nullptr && a->rsc->partial_target != nullptr) {
+    if (a->task == TASK_STOP && a->rsc != nullptr && a->rsc->partial_target != nullptr &&
+        !own_quorum_lets_run(s)) {
         return true;
     }
     /* 6. The history of a failed orphan is deleted only when that has stopped. */
