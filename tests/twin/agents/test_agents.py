@@ -188,8 +188,10 @@ def declared(program):
 
 
 def lacking_cases(cases):
-    """Each parameter needs a case without it, and cases with two values."""
-    names = os.listdir(STACKS + "/Quorate/ocf") + os.listdir(STACKS + "/Quorate/alerts")
+    """Each parameter needs a case without it, and cases with two values. Of the alert agents, upstream has
+    only the samples."""
+    samples = fnmatch.filter(os.listdir(STACKS + "/Quorate/alerts"), "*.sh.sample")
+    names = os.listdir(STACKS + "/Quorate/ocf") + samples
     for program in (name.removesuffix(".sh.sample") for name in names):
         for name in declared(program):
             values = {case.parameters.get(name) for case in cases if case.program == program}
