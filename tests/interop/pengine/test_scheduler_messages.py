@@ -80,6 +80,10 @@ CORRECTED = {
         "+ " + ACTION + "Start      ovn-dbs-bundle-0            (      controller-0 )",
         "+ " + ACTION + "Start      ovn-dbs-bundle-podman-0     (      controller-0 )",
         "+ " + COMPLETE % 63],
+    # [absent-in-maintenance] what runs on that node counts as started
+    **{(program, "shutdown-maintenance-node"): [
+        "- (update_resource_action_runnable) \twarning: dummy1_start_0 on sle12sp2-2 is unrunnable (node is "
+        "offline)"] for program in ("crm_verify", "crm_simulate")},
     # an instance sees all colocations of its clone, so two of them change places
     ("crm_simulate", "promoted-together"): [
         "- " + ACTION + "Promote    d-p:1   ( Stopped -> Promoted node1 )",

@@ -24,11 +24,19 @@ FORMS = [('crm_mon', form.split()) for form in (
     '-1 -r --resource=RSC', '-1 --resource=RSC --output-as=xml', '-1 -R --include=all --node=NODE')]
 FORMS += [('crm_resource', form.split()) for form in (
     '-L', '-l', '-o', '-L --output-as=xml')]
+# state: the option with which Quorate adds lines to upstream's, or None for any
+SHOWS_MORE = {'stop-failure-no-fencing.xml': None,             # [group-shown]
+              'bug-lf-2574.xml': '--resource=RSC',             # [instances-shown]
+              'bundle-replicas-change.xml': '--resource=RSC',
+              '797.xml': '--node=NODE'}
+# what upstream has in their place: an empty list, or a stopped instance on the node of the blocked one
+IN_THEIR_PLACE = re.compile(r'No (active )?resources|<resources/>|Stopped: .* pcmk-3 ')
 
 
 def clean(text):
     """Without moments, the tool's path and the messages the libraries log."""
     text = re.sub(r'request="[^"]*"|(Last updated: ).*|<last_update [^>]*>', '', additions.as_2_1_5(text))
+    text = text.replace('exec=(null)ms', 'exec=0ms')
     noise = re.compile(r'\(\w+\) |Schema validation of|.* validity error : ')
     return [line for line in text.splitlines() if not noise.match(line)]
 
@@ -49,6 +57,20 @@ def run(command, state):
     env = dict(os.environ, CIB_file=state, TZ='UTC', LC_ALL='C.UTF-8', PCMK_schema_directory=tree.SCHEMAS)
     p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, capture_output=True, timeout=600)
     return p.returncode, clean(p.stdout.decode('utf8', 'replace')), clean(p.stderr.decode('utf8', 'replace'))
+
+
+def without_version(result):
+    """For the recorded states, without what Quorate prints as 3.0 does: a resource in maintenance has that
+    word [maintenance-shown], and a node that is leaving has no assumed feature set."""
+    lines = [re.sub(r', feature set <3\.15\.1| feature_set="&lt;3\.15\.1"', '', line) for line in result[1]]
+    lines = [re.sub(r'(?<=[( ])maintenance(?=[,)])', 'unmanaged', line) for line in lines]
+    return result[0], lines, result[2]
+
+
+def only_adds(theirs, ours):
+    rest = iter(ours[1])
+    lines = [line for line in theirs[1] if not IN_THEIR_PLACE.search(line)]
+    return (theirs[0], theirs[2]) == (ours[0], ours[2]) and all(line in rest for line in lines)
 
 
 def first_difference(theirs, ours):
@@ -80,7 +102,10 @@ def main():
             for state in states:
                 options = of_state(form, state)
                 theirs, ours = (run(command + options, state) for command in commands[tool])
-                if theirs != ours:
+                if state not in written:
+                    theirs, ours = without_version(theirs), without_version(ours)
+                may_add = SHOWS_MORE.get(os.path.basename(state), '') in (None, *form)
+                if not (only_adds(theirs, ours) if may_add else theirs == ours):
                     bad.append(os.path.basename(state))
                     details = details or first_difference(theirs, ours)
             name = f'{len(states)} states: {tool} {" ".join(form)}'
