@@ -184,7 +184,9 @@ def daemon_restarts(s):
         expect("app start " + REMOTE not in s.text("calls"), "the node is back")
         s.change()
     s.wait(lambda: "app start " + REMOTE in s.text("calls"), "the service to return")
-    expect(not s.fencings() and not s.has("//nvpair[starts-with(@name,'fail-count')]"), s.c.mon())
+    expect(not s.fencings(), s.c.mon())
+    if not s.is_upstream:       # 2.1.5 can take the daemon's end for a lost connection
+        expect(not s.has("//nvpair[starts-with(@name,'fail-count')]"), s.c.mon())
 
 
 def unprobed_guest_moves(s):
