@@ -452,7 +452,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
         close_circle(q, r);
     }
     why_replicas_are_fenced(q, r);
-    why_keeps_failing(q, r);
+    why_keeps_failing(q, r, f->active);
     why_unit_in_transition(q, r);
     bool is_unhealthy = why_unhealthy_service(q, r);
 

@@ -241,11 +241,10 @@ const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const
     return NULL;
 }
 
-void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
+static void tell_repeated_failures(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
-    const pe_node *n = r->variant == PE_PRIMITIVE && !r->fail_ignored ? r->assigned : NULL;
     time_t last = 0;
-    int count = n != NULL ? pe_fail_count(q->s, (pe_rsc *)r, (pe_node *)n, &last, PE_FC_EFFECTIVE, NULL) : 0;
+    int count = pe_fail_count(q->s, (pe_rsc *)r, (pe_node *)n, &last, PE_FC_EFFECTIVE, NULL);
 
     if (count >= REPEATED_FAILURES && count < SCORE_INF && llabs(q->s->now.epoch - last) <= RECENT_S) {
         const struct pe_failed_op *latest = latest_failure(q->d, r, n);
@@ -255,8 +254,26 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
                                 .value = number_text(q->s, count),
                                 .detail = number_text(q->s, (int)MAX(q->s->now.epoch - last, 0))});
     }
+}
+
+/* A crash loop can follow a service to another node, so a move does not end it. But while the service is on
+ * its way, the failures on its former node are no reason to doubt that it will start. In a clone, those on
+ * another node are another instance's. */
+void why_keeps_failing(struct inquiry *q, const pe_rsc *r, bool service_is_active)
+{
+    if (r->variant == PE_PRIMITIVE && !r->fail_ignored && r->assigned != NULL) {
+        bool may_have_moved = service_is_active && pe_outer(r)->variant != PE_CLONE &&
+                              pe_outer(r)->variant != PE_BUNDLE && failures_within(q->d, r)->len > 0;
+
+        tell_repeated_failures(q, r, r->assigned);
+        for (uint32_t i = 0; may_have_moved && i < q->s->nodes.n; i++) {
+            if (q->s->nodes.v[i] != r->assigned) {
+                tell_repeated_failures(q, r, q->s->nodes.v[i]);
+            }
+        }
+    }
     for (uint32_t i = 0; i < instances_of(r); i++) {
-        why_keeps_failing(q, instance_of(r, i));
+        why_keeps_failing(q, instance_of(r, i), service_is_active);
     }
 }
 

@@ -229,7 +229,7 @@ void why_blocked(struct inquiry *q, const pe_rsc *r);
 /* The primitives of r that are blocked or have failed to stop, and the fencing that follows. False: none. */
 bool why_not_stopped(struct inquiry *q, const pe_rsc *r);
 /* The primitives of r that have failed several times, and lately. */
-void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
+void why_keeps_failing(struct inquiry *q, const pe_rsc *r, bool service_is_active);
 
 /* ---- evidence.c ---- */
 

@@ -47,6 +47,13 @@ def services():
           running={"c": STOPPED})
     check("it keeps failing", web, "crashing", WEB, bans("b", "c"), running={"a": RUNS},
           transient={"a": {"fail-count-web#monitor_5000": 3, "last-failure-web#monitor_5000": cibs.NOW}})
+    crashes = {"fail-count-web#monitor_5000": 3, "last-failure-web#monitor_5000": cibs.NOW}
+    crashed = cibs.history("web", cibs.entry("web", "monitor", call=6, rc=7, interval=5000,
+                                             id="web_last_failure_0") + cibs.entry("web", "stop", call=7))
+    check("it has moved away from a crash loop", web, "crashing", WEB, bans("a"),
+          running={"a": crashed, "b": RUNS}, transient={"a": crashes})
+    check("that was long ago", web, "well", WEB, bans("a"), running={"a": crashed, "b": RUNS},
+          transient={"a": crashes | {"last-failure-web#monitor_5000": cibs.NOW - 601}})
     check("it is disabled", web, "intended", meta("web", "target-role", "Stopped"))
     check("it is disabled, and cannot be stopped", web, "degraded", meta("web", "target-role", "Stopped"),
           running={"a": failed("web", "stop", 1)}, options={"stonith-enabled": "false"})
