@@ -119,8 +119,16 @@ const char *awaited_monitor(const progress_t *p, pe_sched *s)
     return nullptr;
 }
 
+static bool is_on_new_node(const progress_t *p, const pe_rsc *r)
+{
+    const pe_rsc *before = pe_rsc_by_id(p->plan->model, pe_outer(r)->id);
+    const pe_node *n = pe_node_by_name(p->plan->model, r->running.v[0]->name);
+
+    return is_concerned(p, r) && (before == nullptr || n == nullptr || !pe_runs_on(before, n));
+}
+
 /* An agent such as ping has the attribute manager hold back its value for the time of its parameter dampen.
- * So what a new definition of it does to other services is seen only then. */
+ * So what a new definition or a new instance of it does to other services is seen only then. */
 unsigned dampening_s(const progress_t *p, pe_sched *s)
 {
     g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
@@ -129,7 +137,7 @@ unsigned dampening_s(const progress_t *p, pe_sched *s)
     for (guint i = 0; i < primitives->len; i++) {
         pe_rsc *r = primitives->pdata[i];
 
-        if (g_hash_table_contains(p->redefined, pe_outer(r)->id) && serves(r)) {
+        if (serves(r) && (g_hash_table_contains(p->redefined, pe_outer(r)->id) || is_on_new_node(p, r))) {
             const char *dampen = pe_table_get(pe_params(s, r, r->running.v[0]), "dampen");
 
             dampen = dampen == nullptr && same_text(r->type, "ping") ? PING_DAMPEN : dampen;

@@ -58,6 +58,9 @@ int main(int argc, char **argv)
         if (look.state == PROGRESS_FAILED) {
             puts("Failed");
         }
+        if (look.linger_s > 0) {
+            printf("Lingers for %u s\n", look.linger_s);
+        }
     }
     if (g_getenv("PROBES_HAVE_ENDED") != NULL) {
         end_probes(observation, argv[argc - 1], input.now);

@@ -426,6 +426,21 @@ def old_troubles():
     equal("the way back awaits one that fails since the change", is_given_up(FIRST_CIB=version(0)), False)
 
 
+def dampening():
+    def version(task, call):
+        return cibs.cib(NODES[:1], primitive("ping", PING, {"dampen": "30s"}),
+                        options={"stonith-enabled": "false"},
+                        running={"alpha": cibs.ran("ping", task, PING, call=call)})
+
+    def lingers(*versions):
+        return "Lingers" in subprocess.run(
+            [os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "start", "ping", *versions],
+            env=os.environ | {"DC_IS_IDLE": "1"}, capture_output=True, text=True, check=True).stdout
+    running = version("start", 9)
+    equal("the value of a ping that has just started is awaited", lingers(version("stop", 2), running), True)
+    equal("that of one that ran before is not", lingers(running, running), False)
+
+
 def statuses():
     c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
     left = {**cibs.UP, "crmd": "offline", "join": "down", "expected": "down"}
@@ -485,6 +500,6 @@ def usage():
 
 for test in (forecasts, restarts_in_turns, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away,
              ids, inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
-             progress_lines, old_troubles, shadow_copies, usage):
+             progress_lines, old_troubles, dampening, shadow_copies, usage):
     test()
 sys.exit(tap.finish())
