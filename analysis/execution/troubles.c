@@ -33,14 +33,17 @@ static bool defeats_aim(const progress_t *p, const pe_sched *s, const struct obs
     return aim->kind == AIM_NO_FAILURE && is_of_subject;
 }
 
-/* It kept failing before, and the change has only moved or restarted it along with others. */
+/* It kept failing before. The change has only moved or restarted it along with others, or has redefined it
+ * without an action, as with a description. */
 static bool is_old_trouble(const progress_t *p, const pe_sched *s, const char *service)
 {
     const pe_rsc *subject = outer_named(s, plan_step(p->plan, 0)->aim.resource);
     bool is_subject = subject != nullptr && same_text(subject->id, service);
 
-    return !is_subject && !g_hash_table_contains(p->redefined, service) &&
-           had_cause(p, service, "keeps-failing");
+    if (is_subject || !had_cause(p, service, "keeps-failing")) {
+        return false;
+    }
+    return !g_hash_table_contains(p->redefined, service) || !plan_acts_on(p->plan, service);
 }
 
 /* Returns a sentence if the failure ends the step. */

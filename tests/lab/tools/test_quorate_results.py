@@ -151,6 +151,17 @@ class Results(planned.Planned):
         self.forget_failures()
         self.change("unstandby", node)
 
+    def description_of_old_trouble(self):
+        def edit(configuration):
+            configuration.find(".//primitive[@id='site']").set("description", "the shop")
+
+        node = self.host_of("site")
+        with self.site_crashing():
+            L.wait_until(lambda: self.fail_count("site", node) >= 3, 60, "three failures")
+            result = self.quorate("apply", self.edited(edit), "--stable", "5s", "--yes")
+        expect(result["taken_back"] is None and "the shop" in self.configuration(), result)
+        self.forget_failures()
+
     def fail_count(self, name, node):
         return int(self.one.out("crm_failcount", "--query", "--quiet", "--resource", name, "--node", node))
 
@@ -273,6 +284,7 @@ class Results(planned.Planned):
             ("a failure from which the cluster recovers is named", self.recovered),
             ("a service that fails within --stable is moved back", self.unstable),
             ("a service that kept failing before takes no standby back", self.old_trouble),
+            ("nor does it take its new description back", self.description_of_old_trouble),
             ("the way back moves nothing for a service that restarts anyway", self.no_futile_move),
             ("a change stays if a colleague has stopped what its service needs", self.stopped_by_colleague),
             ("the way back keeps a colleague's record for undo", self.record_of_colleague),
