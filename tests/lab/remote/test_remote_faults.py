@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 400 s: --mix 0
 # check: ports upstream, 240 s: --mix 1
+# check: ports upstream, 120 s: --mix 1 --debian13 --only 'remote-stopped|follows the daemon'
 """Faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step of FAULTS fails when its known fault is gone. The steps of RECOVERIES show a recovery."""
@@ -184,9 +185,10 @@ def daemon_restarts(s):
         expect("app start " + REMOTE not in s.text("calls"), "the node is back")
         s.change()
     s.wait(lambda: "app start " + REMOTE in s.text("calls"), "the service to return")
-    expect(not s.fencings(), s.c.mon())
-    if not s.is_upstream:       # 2.1.5 can take the daemon's end for a lost connection
-        expect(not s.has("//nvpair[starts-with(@name,'fail-count')]"), s.c.mon())
+    if s.is_upstream and not L.Lab.on_debian13:
+        expect(s.fencings(), "Debian 12's daemon has waited for its service to stop")
+    else:
+        expect(not s.fencings() and not s.has("//nvpair[starts-with(@name,'fail-count')]"), s.c.mon())
 
 
 def unprobed_guest_moves(s):
