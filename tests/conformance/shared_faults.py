@@ -26,6 +26,9 @@ GUEST = "primitive vm remote-node=guest allow-migrate=true; node guest remote_no
 WEB_IS_FOUND = "web@a probe=0; web@b probe; prefer web a; "
 FAILED_MIGRATION = ("primitive vm allow-migrate=true failure-timeout=60; vm@b probe last-rc-change=50; "
                     "vm@a start last-rc-change=60, migrate_to=1 to=b ")
+BEHIND_CLONE = (PROBED + "primitive db; prefer db a; db@a start, monitor=7; clone cl; primitive web in cl; "
+                "web@a@b start; primitive app; prefer app a; app@a start; rsc_order first=db then=cl; "
+                "rsc_order first=cl then=app; ")
 UNPROBED_GROUP = ("primitive db; db@a start, monitor=7; db@b probe; prefer db a; group g; "
                   "primitive web in g; primitive ip in g; web@b probe; ip@b probe; rsc_order first=db then=g")
 FOUND_CONNECTION = "probe=0 op-digest=1dbaa1569a09b2a43b8d2b8037a48749"
@@ -207,6 +210,10 @@ CASES = [
      "member c; node c lost; primitive db; prefer db a; db@a probe; web@a probe; web@b start; "
      "primitive web; rsc_colocation rsc=web with-rsc=db score=INFINITY",
      "monitor db b !< stop web b"),
+    ("[restart-awaits-unmanaged]",
+     BEHIND_CLONE.replace("app a", "app b").replace("app@a", "app@b") +
+     "meta cl ordered=true; attr a maintenance=true",
+     "stop app b; no start app b"),
     ("[unmanaged-member-blocks]",
      PROBED + "primitive db; prefer db a; group g; primitive ip in g; primitive web in g; "
      "rsc_order first=db then=g; meta ip is-managed=false; ip@a start; db@a stop; web@a stop",
@@ -230,9 +237,6 @@ REFRESHED = (PROBED + "primitive db; prefer db a; db@a probe=0 id=db_last_failur
 PATIENT = PROBED + REMOTE + "param far reconnect_interval=60s; "
 WATCHED = (PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
            "db@a start, monitor=1 id=db_last_failure_0 call-id=9")
-BEHIND_CLONE = (PROBED + "primitive db; prefer db a; db@a start, monitor=7; clone cl; primitive web in cl; "
-                "web@a@b start; primitive app; prefer app a; app@a start; rsc_order first=db then=cl; "
-                "rsc_order first=cl then=app; ")
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 

@@ -59,7 +59,7 @@ class Site(Fenced):
         self.dc = self.by_name(self.c.dc())
         self.member, self.witness = self.others(self.dc)
         self.change(stonith_enabled="false", symmetric_cluster="false", load_threshold="9000%",
-                    transition_delay="0s")
+                    transition_delay="0s", batch_limit=0)
         for section in ("constraints", "resources"):
             self.dc.run("cibadmin", "--delete-all", "--force", "--xpath", f"//{section}/*", check=False)
             self.wait_idle()
@@ -263,6 +263,20 @@ def interrupted_restart(s):
     s.misses_notification("db", "stop", spared)
 
 
+def crash_loop_starves(s):
+    """The agent cannot write the state of app, so each first monitor fails."""
+    s.prepare(service("app", {"target-role": "Stopped"}, value="no/folder") +
+              service("web", {"target-role": "Stopped"}), allow("app", s.member) + allow("web", s.witness),
+              batch_limit=1)
+    for name in ("app", "web"):
+        s.dc.run("crm_resource", "--resource", name, "--meta", "--delete-parameter", "target-role")
+        starts = s.text("calls").count("app start")
+        L.wait_until(lambda: s.text("calls").count("app start") > starts + 10, 120, "ten restarts")
+    expect(not s.called("web start", s.witness), "web has started")
+    s.dc.run("crm_resource", "--resource", "app", "--meta", "-p", "migration-threshold", "-v", "3")
+    s.wait_call("web start", s.witness)
+
+
 def connection_moved(s):
     s.connect(s.member)
     s.change(cibs.clone("all", service("db", gate="stop"), notify="true"), allow("all", s.dc, s.remote))
@@ -401,6 +415,7 @@ FAULTS = {"a resource without stickiness moves at a later decision": rebalance,
           "[second-order-ignored]": second_order_ignored,
           "[interrupted-group]": interrupted_group,
           "[interrupted-restart]": interrupted_restart,
+          "[crash-loop-starves]": crash_loop_starves,
           "[connection-moved]": connection_moved,
           "[new-dc-amid-actions]": new_dc_amid_actions,
           "[failure-without-dc]": failure_without_dc,
