@@ -24,6 +24,17 @@ static void erase_entry(struct crmd *c, const struct exec_node *node, const xmlN
     core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
 }
 
+/* A stop leaves the entries of the monitors that it has ended. They are true, and the scheduler passes over
+ * them, but their deletion would interrupt the transition. An entry from an earlier life of the executor may
+ * have a higher call ID than the stop, and would then count. */
+static bool has_ended_with_stop(const xmlNode *op, const xmlNode *known)
+{
+    struct history_entry entry = entry_of(op), latest = entry_latest(known);
+
+    return latest.xml != NULL && latest.task == TASK_STOP && entry.call_id < latest.call_id &&
+           !entry_is_failure(&entry);
+}
+
 /* A pending entry that this host does not await would keep the DC waiting. Of a known resource, the results
  * of operations that do not recur stay: the memory may have lost the probe that has its digest. */
 static void erase_unknown(struct crmd *c, const struct exec_node *node, const xmlNode *stored,
@@ -37,7 +48,8 @@ static void erase_unknown(struct crmd *c, const struct exec_node *node, const xm
     }
     xml_foreach(op, stored, "lrm_rsc_op") {
         bool may_be_true =
-            (inherits || xml_int_or(op, "interval", 0) == 0) && entry_status(op) != EXEC_PENDING;
+            (inherits || xml_int_or(op, "interval", 0) == 0 || has_ended_with_stop(op, known)) &&
+            entry_status(op) != EXEC_PENDING;
 
         if (!may_be_true && xml_id(op) != NULL && xml_find(known, "lrm_rsc_op", "id", xml_id(op)) == NULL) {
             erase_entry(c, node, op);

@@ -220,6 +220,26 @@ static bool quorum_is_lost_during_a_migration(struct world *c)
            reached(c, "Scheduling again: %s");
 }
 
+static const struct plan with_remote = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
+
+/* The stop leaves the entry of the monitor in the remote node's history. */
+static bool node_is_fenced_after_a_stop_on_remote(struct world *c)
+{
+    struct host *dc = dc_of(c), *remote = &c->host[c->n];
+
+    admin_move(dc, "single1", remote->name);
+    seconds(c, 30);
+    expect(c, host_of(c, "single1") == remote, "the service has not moved");
+    admin_move(dc, "single1", dc->name);
+    seconds(c, 30);
+    host_power_off(third(c, dc, remote_router(remote)), "power fails");
+    seconds(c, 60);
+    return reached(c, "Fencing operation %d for %s passed") &&
+           expect(c, !has_logged(c, "Deleting %s of remote node %s from the CIB: it is out of date"),
+                  "a deletion has interrupted the recovery");
+}
+
 const struct scenario again_scenarios[] = {
     {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
      "the service of a node that is lost in maintenance starts after the fencing"},
@@ -237,6 +257,8 @@ const struct scenario again_scenarios[] = {
      "a parameter that changes during a live migration is reloaded on the target"},
     {"again/migration-without-quorum", 1, 4, &moving, quorum_is_lost_during_a_migration,
      "a service that arrives after the loss of quorum is stopped on the target"},
+    {"again/not-for-old-monitor", 1, 3, &with_remote, node_is_fenced_after_a_stop_on_remote,
+     "a monitor that has ended on a remote node does not interrupt the recovery from a fencing"},
     {"again/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
      "a renamed claim is released when its probe has run under another name"},
     {"again/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
