@@ -236,6 +236,15 @@ static bool stops_former_instance(const xmlNode *graph, struct host *target, con
     return false;
 }
 
+/* The work is for a resource whose live migration lacks only the stop on its source. */
+static bool has_just_migrated(const pe_sched *s, const xmlNode *work)
+{
+    const char *id = xml_id(xml_first(work, "primitive"));
+    const pe_rsc *rsc = id != nullptr ? pe_rsc_by_id(s, id) : nullptr;
+
+    return rsc != nullptr && rsc->dangling.n > 0;
+}
+
 /* The last graph has ended with actions that waited for a group, one of whose members is unmanaged. */
 static bool was_blocked_by_unmanaged_member(struct host *dc, const pe_sched *s, const xmlNode *work)
 {
@@ -250,7 +259,7 @@ static bool was_blocked_by_unmanaged_member(struct host *dc, const pe_sched *s, 
             const pe_rsc *member = group->children.v[k];
 
             if (!member->managed && !member->blocked && member->running.n > 0) {
-                return same_text(task, "stop") || same_text(task, "start");
+                return same_text(task, "stop") || same_text(task, "start") || has_just_migrated(s, work);
             }
         }
     }
