@@ -206,7 +206,10 @@ static void check_unseen(struct host *reader, const xmlNode *service)
     struct lapse lapse = {xml_id(service), .period = period_of(reader, began - ROUNDING_S, at + ROUNDING_S)};
 
     truth_each_outage(find_lapse, &lapse);
-    if (!lapse.is_true && from != NULL && !truth_has_mishap(from, MISHAP_FENCED, lapse.period) &&
+    bool was_cut_off = xml_get_true(service, "resumed") && lacked_connection(reader, service, began);
+
+    if (!lapse.is_true && !was_cut_off && from != NULL &&
+        !truth_has_mishap(from, MISHAP_FENCED, lapse.period) &&
         xml_find(service->parent, "trouble", "node", from->name) == NULL) {
         refute(reader, service, "the service has run all the time, and its node had no trouble");
     }
