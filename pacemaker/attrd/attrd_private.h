@@ -15,6 +15,7 @@ struct value {
     bool recovered;             /* read from the CIB: whoever remembers it knows better */
     bool ended;                 /* in "left": not true any more; the writer removes it from the CIB */
     uint64_t as_of;             /* position that the value is from, see struct attrd */
+    uint64_t confirmed_at;      /* position at which its own node last listed it in a sync */
 };
 
 struct attribute {

@@ -225,8 +225,9 @@ static gboolean note_unseen(gpointer key, gpointer data, gpointer arg)
 {
     const struct value *value = data;
     struct sync *sync = arg;
+    bool is_newer = value->as_of > sync->as_of || value->confirmed_at > sync->as_of;
 
-    if (!value->seen && value->as_of <= sync->as_of && !tells(sync, value)) {
+    if (!value->seen && !is_newer && !tells(sync, value)) {
         g_ptr_array_add(sync->gone, value->node);
     }
     return FALSE;
@@ -249,7 +250,7 @@ static gboolean drop_unseen_values(gpointer key, gpointer data, gpointer arg)
 
 /* A value that the writer does not know and that nobody is to tell it is a left-over, such as from a
  * message that was under way when its node left. Were it true, its node would tell everybody now, as we do
- * with ours. */
+ * with ours. If that node has done so since the mark, the writer has the value by now. */
 static void drop_unseen(attrd_t *a, const struct origin *origin)
 {
     struct sync sync = {

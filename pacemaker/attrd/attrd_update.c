@@ -8,6 +8,7 @@
 #include "lib/common/config/acl_user.h"
 #include "lib/common/config/secrets.h"
 #include "lib/common/log.h"
+#include "lib/common/text.h"
 #include "lib/common/score.h"
 #include "lib/common/xml/xml.h"
 
@@ -168,6 +169,9 @@ static void apply_to_node(attrd_t *a, const struct origin *origin, struct attrib
         value->as_of = origin->as_of;
         value->recovered = false;
         value->seen = true;
+    }
+    if (origin->sync && same_name(origin->from->name, node)) {
+        value->confirmed_at = a->position;
     }
     learn_node_id(a, value, msg);
     note_protocol(a, attribute, value, text);

@@ -11,6 +11,7 @@
 #include <cmocka.h>
 #include <glib.h>
 #include "pacemaker/attrd/attrd_core.h"
+#include "lib/cluster/election.h"
 #include "lib/common/xml/xml.h"
 #include "tests/unit/story.h"
 
@@ -766,6 +767,30 @@ static void test_left_over_value(void **state)
     shown(3, "a", "");
     /* but what a node that lives knows of itself comes back through that node */
     shown_everywhere("b", "n3=3");
+}
+
+/* n2 answers an earlier snapshot while that for n3 alone is under way. So n2 will not answer this one. */
+static void test_own_value_crosses_a_snapshot(void **state)
+{
+    g_autofree char *snapshot =
+        g_strdup_printf("<x task='sync-response' attr_writer='%d' attr_snapshot='new'/>", ELECTION_WON);
+    const char *const messages[][2] = {
+        {"n1", "<x task='update' attr_name='#attrd-protocol' attr_host='n1' attr_mark='new'/>"},
+        {"n2", "<x task='sync-response' attr_as_of='old'>"
+               "<op task='update' attr_name='a' attr_host='n2' attr_value='2'/>"
+               "<op task='update' attr_name='a' attr_host='n9' attr_value='9'/></x>"},
+        {"n1", snapshot},
+    };
+
+    join(1);
+    join(2);
+    join(3);
+    for (size_t i = 0; i < G_N_ELEMENTS(messages); i++) {
+        XML_AUTO xmlNode *msg = xml_parse(messages[i][1], NULL);
+
+        attrd_peer_message(nodes[3].attrd, peers_find(nodes[3].peers, 0, messages[i][0]), msg);
+    }
+    shown(3, "a", "n2=2");
 }
 
 /* Two writers meet after a partition: one remains, and each node's own values hold. */
@@ -1789,6 +1814,7 @@ int main(void)
         TEST(test_newcomer_learns_the_values_of_a_manager_that_returns),
         TEST(test_three_nodes),      TEST(test_late_node_learns),    TEST(test_writer_dies),
         TEST(test_left_over_value),
+        TEST(test_own_value_crosses_a_snapshot),
         TEST(test_local_sync_point),
         TEST(test_cluster_sync_point),
         TEST(test_sync_point_times_out),
