@@ -407,6 +407,7 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
     }
     if (usual->has_event && play_variables(usual)->len > 0) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_DURING_MOVES}, ORDER_OF_EVENTS);
+        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_EARLY}, ORDER_OF_EVENTS);
     }
     if (usual->lacks_event) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_ONLY_ON_EVENTS},

@@ -440,6 +440,26 @@ static const char *resource_of(const xmlNode *synapse)
     return xml_id(xml_first(xml_first(xml_first(synapse, "action_set"), "rsc_op"), "primitive"));
 }
 
+static bool awaits_operation(const xmlNode *synapse)
+{
+    xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+        if (xml_first(trigger, "rsc_op") != nullptr) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void drop_later_actions(xmlNode *graph)
+{
+    for (xmlNode *synapse = xml_first(graph, "synapse"), *next; synapse != nullptr; synapse = next) {
+        next = xml_next(synapse, "synapse");
+        if (awaits_operation(synapse)) {
+            xml_free(synapse);
+        }
+    }
+}
+
 static void drop_beginnings(xmlNode *graph, enum timing timing)
 {
     g_autoptr(GHashTable) stopped = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, nullptr);
@@ -528,8 +548,10 @@ void play_to_rest(struct play *play)
         }
         bool is_mixed = has_ending_and_beginning(s->graph);
 
-        was_cut = !was_cut && is_mixed && (timing == DECIDES_AFTER_STOPS || timing == DECIDES_DURING_MOVES);
-        if (was_cut) {
+        was_cut = !was_cut && is_mixed && timing != DECIDES_UNTIL_REST && timing != DECIDES_ONLY_ON_EVENTS;
+        if (was_cut && timing == DECIDES_EARLY) {
+            drop_later_actions(s->graph);
+        } else if (was_cut) {
             drop_beginnings(s->graph, timing);
         }
         quiet = execute(play, s) ? 0 : quiet + 1;

@@ -24,6 +24,7 @@ enum timing : uint8_t {
     DECIDES_UNTIL_REST,
     DECIDES_AFTER_STOPS,
     DECIDES_DURING_MOVES, /* likewise, but the resources without a stop have started */
+    DECIDES_EARLY,        /* when only the actions have run that wait for no other */
     DECIDES_ONLY_ON_EVENTS,
 };
 

@@ -81,6 +81,14 @@ def forecasts():
     equal("what likes to be with web may follow it to the node that loses pingd last",
           service(c.plan("restart", "pings", "--all-at-once"), "shop")["interrupted"], "may")
 
+    # billing leaves beta for the balance. If pingd comes when only app has stopped, it stays there.
+    c = Copy(clone("pings", primitive("ping", PING)) + "".join(map(primitive, ("a", "b", "web"))) +
+             group("billing", primitive("vip"), primitive("app")), needs("web", "pingd"),
+             transient=scores(1, 1, None, name="pingd"), stickiness=0,
+             node_inner={"gamma": pairs("instance_attributes", "g", {"standby": "on"})})
+    actions = service(c.plan("unstandby", "gamma"), "billing")["actions"]
+    equal("or between the stops of a group", [one["resource"] for one in actions if one["certain"]], ["app"])
+
     # The stop of fs waits for that of the unmanaged vip, so the first transition does not reach it.
     c = Copy(primitive("fs") + group("billing", primitive("vip"), primitive("app")),
              order("fs", "billing") + location("fs", "alpha", 50) + location("billing", "beta", 50))
