@@ -132,6 +132,7 @@ static void work(void *owner, void *data)
     /* a request from before the last boot may strike a node that is at work again: that is a fault */
     if (has_joined(h) && c->sim->now < h->powered_at + STALE_REQUEST_US) {
         c->fence->device_fault_at = c->sim->now;
+        truth_mishap(h, MISHAP_LEFT); /* the cluster may long have ended that fencing */
     }
     if (h->power && h->strips_off == BOTH_STRIPS) {
         h->strips_off = 0;          /* whoever has started the host has switched them on */

@@ -24,6 +24,7 @@ struct recorder {
     long long booted, ticked;
     uint32_t boot, ring_life, cib_life; /* of the host, its corosync and its CIB manager at the last look */
     bool quorate, fencing_unread;
+    long long began; /* its first boot */
     long long complete, last_asked;
     long long unwritten, marked;          /* when a fact was last dropped; what the disk has of that */
     uint64_t looked, answered[HOSTS_MAX]; /* each peer, a ping */
@@ -187,7 +188,7 @@ static void drop_fact(const struct host *h, struct recorder *r)
 {
     r->unwritten = host_wall(h);
     r->marked = h->disk_health == DISK_FULL ? r->unwritten : r->marked;
-    if (h->disk_health == DISK_FULL || r->complete < r->unwritten - 3 * TICK_S) {
+    if (h->disk_health == DISK_FULL || MAX(r->complete, r->began) < r->unwritten - 3 * TICK_S) {
         truth_mishap(h, MISHAP_UNWRITTEN);
     }
 }
@@ -450,6 +451,7 @@ static void boot(const struct host *h, struct recorder *r)
                            .ring = r->ring,
                            .booted = is_first ? 0 : host_wall(h),
                            .boot = h->boot,
+                           .began = is_first ? host_wall(h) : r->began,
                            .complete = r->complete,
                            .unwritten = r->marked,
                            .marked = r->marked,

@@ -22,6 +22,7 @@ struct delays *delays_new(void);
 void delays_free(struct delays *delays);
 /* family: of a failed service, the name of its group, or its own. The text must last. */
 void delays_see_trouble(struct host *h, enum trouble_kind kind, const char *family);
+void delays_see_failed_action(struct world *c);
 void delays_see_call(struct host *h, const char *family, const char *action, uint64_t us);
 void delays_check(struct world *c);            /* every DELAYS_POLL_US */
 unsigned delays_judged(const struct world *c); /* first steps that were seen in time */

@@ -26,6 +26,7 @@ struct delays {
     uint64_t busy_until[HOSTS_MAX]; /* when each host's present calls end */
     const struct host *dc;
     uint64_t foreign_until; /* when the calls end that an earlier DC has requested */
+    uint64_t failed_at;     /* of the last action that does not recur */
     unsigned judged;
 };
 
@@ -161,6 +162,12 @@ void delays_see_trouble(struct host *h, enum trouble_kind kind, const char *fami
     g_queue_push_tail(&c->delays->troubles, t);
 }
 
+/* As after any failure, the DC may decide before the fail count has come, and then waits for those calls. */
+void delays_see_failed_action(struct world *c)
+{
+    c->delays->failed_at = c->sim->now;
+}
+
 /* ---- the checks ---- */
 
 static bool is_first_step(const struct trouble *t, const struct host *h, const char *family,
@@ -206,6 +213,8 @@ void delays_see_call(struct host *h, const char *family, const char *action, uin
         if (c->sim->now <= MAX(t->known_at, c->delays->foreign_until) + NEWS_US) {
             t->was_decided_at_once |= c->last_scheduler_run > end_of_flight(c, t);
             t->busy_until[h->index] = MAX(t->busy_until[h->index], end);
+        } else if (c->sim->now <= c->delays->failed_at + NEWS_US && c->sim->now > end_of_flight(c, t)) {
+            t->excused_until = MAX(t->excused_until, end);
         } else if (!t->was_decided_at_once) {
             check_not_early(c, t, family, action);
         }
@@ -226,7 +235,7 @@ static void check_not_late(struct world *c, struct trouble *t, struct host *dc)
     t->dc = t->dc == dc ? dc : NULL;
     t->awaits_fencing = (t->awaits_fencing || is_news) && is_fencing(dc);
     if (t->awaits_fencing || is_excused(c, dc)) {
-        t->excused_until = c->sim->now;
+        t->excused_until = MAX(t->excused_until, c->sim->now);
     }
     if (c->sim->now > MAX(end_of_flight(c, t), t->excused_until) + DECISION_US) {
         cluster_fail(c, dc, "[late] nothing has begun for %s, %u s ago", text_of(t),

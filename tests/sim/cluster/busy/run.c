@@ -110,6 +110,9 @@ void busy_call_ends(struct host *h, const char *rsc, const char *action, int rc)
     if (has_failed && !service->was_found_dead) {
         delays_see_trouble(h, SERVICE_HAS_FAILED, family_of(rsc));
     }
+    if (same_text(action, "demote") && rc != OCF_OK) {
+        delays_see_failed_action(h->cluster);
+    }
     service->was_found_dead = has_failed || (service->was_found_dead && service->died);
     if (same_text(action, "start") && g_strv_contains(keep_failing, rsc)) {
         service_die(h, rsc);
