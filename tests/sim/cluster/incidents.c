@@ -300,6 +300,21 @@ static bool has_unrecorded_start(const struct host *reader, const xmlNode *boot,
            truth_has_call(host_find(reader->cluster, xml_get(boot, "node")), name, "start", true, tail);
 }
 
+/* A node that has halted may have run on after its last record. If no other node has recorded its loss, only
+ * its next boot ends that time. */
+static long long end_of_unnoticed(const xmlNode *item, const xmlNode *hint)
+{
+    long long end = event_number(item, "end");
+
+    xml_foreach(boot, item, "trouble") {
+        if (same_text(xml_get(boot, "node"), xml_get(hint, "node")) &&
+            event_number(boot, "recorded-until") == event_number(item, "end")) {
+            end = MAX(end, event_number(boot, "at"));
+        }
+    }
+    return end;
+}
+
 static bool is_gap_of(const struct host *reader, const xmlNode *item, const char *name, struct period outage)
 {
     xml_foreach(hint, item, "trouble") {
@@ -307,7 +322,7 @@ static bool is_gap_of(const struct host *reader, const xmlNode *item, const char
             return true;
         }
         if (same_text(xml_get(hint, "fact"), "unnoticed") && same_text(xml_get(hint, "resource"), name) &&
-            overlaps(reader, outage, event_number(hint, "at"), event_number(item, "end"))) {
+            overlaps(reader, outage, event_number(hint, "at"), end_of_unnoticed(item, hint))) {
             return true;
         }
     }
