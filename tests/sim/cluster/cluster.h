@@ -540,6 +540,8 @@ void attrd_message(struct daemon *d, peer_t *from, xmlNode *msg);
 void attrd_cib_notify(struct daemon *d, const char *type, const xmlNode *message);
 /* A client's request; takes it. 0 or -ENOTCONN; *reply may be NULL. */
 int attrd_call(struct host *h, xmlNode *request, xmlNode **reply);
+/* What the attribute manager of h has for that node, or "". Returns value. */
+const char *attribute_of(struct host *h, const char *name, const char *node, char *value, size_t size);
 
 void fenced_start(struct daemon *d);
 void fenced_stop(struct daemon *d);

@@ -283,6 +283,29 @@ static bool starts_beside_pending_instance(const pe_sched *s, const xmlNode *wor
     return false;
 }
 
+/* The work clears the fail count of a remote node, and the attribute manager lacks one that the CIB has. */
+static bool clears_unknown_count(struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    const struct host *remote = host_find(dc->cluster, xml_get(work, "on_node"));
+
+    if (!same_text(xml_get(work, "operation"), "clear_failcount") || remote == nullptr ||
+        !host_is_remote(remote)) {
+        return false;
+    }
+    const xmlNode *state = xml_find(xml_first(s->cib, "status"), "node_state", "id", remote->name);
+
+    xml_foreach(pair, xml_first(xml_first(state, "transient_attributes"), "instance_attributes"), "nvpair") {
+        const char *name = xml_get(pair, "name");
+        char value[16];
+
+        if (g_str_has_prefix(name, "fail-count-") &&
+            *attribute_of(dc, name, remote->name, value, sizeof value) == '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -383,7 +406,9 @@ static void decide_again(struct host *dc)
     const char *complaint = complaint_about(first_work(s));
     const struct known_fault *exception = exception_for(dc, s);
 
-    if (complaint != NULL && exception != NULL) {
+    if (complaint != NULL && clears_unknown_count(dc, s, first_work(s))) {
+        fail_unless_known(dc->cluster, KNOWN("remote-count-unknown"), dc, "%s", complaint);
+    } else if (complaint != NULL && exception != NULL) {
         note(dc, "%s", complaint);
         excuse(dc->cluster, exception);
     } else if (complaint != NULL && may_wait(dc, s)) {

@@ -381,7 +381,7 @@ static const char *rest_of_cibs(struct world *c)
     return result;
 }
 
-static const char *attribute_of(struct host *h, const char *name, const char *node, char *value, size_t size)
+const char *attribute_of(struct host *h, const char *name, const char *node, char *value, size_t size)
 {
     xmlNode *request = xml_new("attrd_request"), *reply = NULL;
 
