@@ -21,6 +21,8 @@ TIME = 3600 * L.PATIENCE
 TEST_TIME = 600 * L.PATIENCE
 SIMULATIONS = [("tests/sim/totem/totem-sim", "--seed", "1", "--seeds", "10"),
                ("tests/sim/cluster/cluster-sim", "--seed", "1", "--seeds", "2")]
+NOT_EMULATED = {"tests/unit/libraries/test_daemon_log",     # qemu opens its own root for "/"
+                "tests/unit/libraries/test_watcher"}        # the kernel cannot run a foreign pacemaker-hintd
 
 
 class CrossBuild:
@@ -89,7 +91,7 @@ class CrossBuild:
         return "%s ends with status %d:\n%s\n" % (name, p.returncode, "\n".join(rest[-40:]))
 
     def unit_tests(self):
-        tests = set(self.listed("TESTS"))
+        tests = set(self.listed("TESTS")) - NOT_EMULATED
         programs = [p for p in self.listed("check_PROGRAMS") if p in tests and p.startswith("tests/unit/")]
         expect(programs, "the build has no unit tests")
         found = "".join(self.failures(p, *self.emulated(p)) for p in programs)
