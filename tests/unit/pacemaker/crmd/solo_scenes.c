@@ -254,7 +254,7 @@ static int planned_count;
 
 static const char *uuid_of(const char *node)
 {
-    return g_str_has_prefix(node, "node") ? node + strlen("node") : node;
+    return node != nullptr && g_str_has_prefix(node, "node") ? node + strlen("node") : node;
 }
 
 void plan_op(struct op op)
