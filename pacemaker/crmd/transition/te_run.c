@@ -494,11 +494,20 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
     if (!jobs_allowed(c, graph, action)) {
         return false;
     }
-    if (waits_for_attributes(c, graph) || !claims_allow(c, action)) {
+    if (waits_for_attributes(c, graph)) {
         graph->holds_back = true;
         return false;
     }
-    return true;
+    if (!claims_allow(c, action)) {
+        graph->holds_back = true;
+        if (graph->first_unclaimed == nullptr) {
+            graph->first_unclaimed = action;
+        }
+        return false;
+    }
+    /* Upstream would have sent that earlier action by now, so it keeps its turn. Otherwise this one could
+     * stop a service whose start is then put off for as long as the earlier action aborts each transition. */
+    return graph->first_unclaimed == nullptr || jobs_leave_room(c, graph, action, graph->first_unclaimed);
 }
 
 char *te_transition_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action)

@@ -284,6 +284,21 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
     return job_allowed(c, graph, action, worker_of(action));
 }
 
+bool jobs_leave_room(struct crmd *c, const struct te_graph *graph, const struct te_action *action,
+                     const struct te_action *other)
+{
+    int batch_limit = throttle_batch_limit(c, graph->batch_limit);
+
+    if (batch_limit > 0 && graph->pending + 1 >= (unsigned)batch_limit) {
+        return false;
+    }
+    jobs_add(c, action, 1);
+    bool has_room = jobs_allowed(c, graph, other);
+
+    jobs_add(c, action, -1);
+    return has_room;
+}
+
 char *jobs_lane(const struct te_action *action)
 {
     const char *router = xml_get(action->xml, "router_node");

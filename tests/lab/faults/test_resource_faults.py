@@ -263,6 +263,11 @@ def interrupted_restart(s):
     s.misses_notification("db", "stop", spared)
 
 
+def await_restarts(s, name):
+    starts = s.text("calls").count(name + " start")
+    L.wait_until(lambda: s.text("calls").count(name + " start") > starts + 10, 120, "ten restarts")
+
+
 def crash_loop_starves(s):
     """The agent cannot write the state of app, so each first monitor fails."""
     s.prepare(service("app", {"target-role": "Stopped"}, value="no/folder") +
@@ -270,9 +275,22 @@ def crash_loop_starves(s):
               batch_limit=1)
     for name in ("app", "web"):
         s.dc.run("crm_resource", "--resource", name, "--meta", "--delete-parameter", "target-role")
-        starts = s.text("calls").count("app start")
-        L.wait_until(lambda: s.text("calls").count("app start") > starts + 10, 120, "ten restarts")
+        await_restarts(s, "app")
     expect(not s.called("web start", s.witness), "web has started")
+    s.dc.run("crm_resource", "--resource", "app", "--meta", "-p", "migration-threshold", "-v", "3")
+    s.wait_call("web start", s.witness)
+
+
+def crash_loop_puts_off_a_stop(s):
+    """The change comes while app stops, so the next transition begins with the start of app."""
+    s.prepare(service("app", {"target-role": "Stopped"}, value="no/folder", gate="stop") +
+              service("web", value="old"), allow("app", s.member) + allow("web", s.witness), batch_limit=1)
+    with s.gate(s.member):
+        s.dc.run("crm_resource", "--resource", "app", "--meta", "--delete-parameter", "target-role")
+        s.wait_at_gate("app")
+        s.change(service("web", value="new"))
+    await_restarts(s, "app")
+    expect(not s.called("web stop", s.witness), "web has stopped")
     s.dc.run("crm_resource", "--resource", "app", "--meta", "-p", "migration-threshold", "-v", "3")
     s.wait_call("web start", s.witness)
 
@@ -416,6 +434,7 @@ FAULTS = {"a resource without stickiness moves at a later decision": rebalance,
           "[interrupted-group]": interrupted_group,
           "[interrupted-restart]": interrupted_restart,
           "[crash-loop-starves]": crash_loop_starves,
+          "a crash loop that puts off a restart leaves that service running": crash_loop_puts_off_a_stop,
           "[connection-moved]": connection_moved,
           "[new-dc-amid-actions]": new_dc_amid_actions,
           "[failure-without-dc]": failure_without_dc,
