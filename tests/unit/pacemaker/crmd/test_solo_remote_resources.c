@@ -229,6 +229,33 @@ static void what_never_happened_there_is_forgotten(void **state)
     assert_true(cib_has(HISTORY "/*[@operation='start']"));
 }
 
+static void only_a_monitor_that_a_later_stop_has_ended_is_kept(void **state)
+{
+    static const struct {
+        const char *latest;
+        int call_id, rc;
+        bool is_kept;
+    } cases[] = {
+        {"stop", 1, OCF_OK, true},
+        {"start", 1, OCF_OK, false},
+        {"stop", 1000, OCF_OK, false}, /* from an earlier life of the executor */
+        {"stop", 1, OCF_NOT_RUNNING, false},
+    };
+
+    for_each(c, cases) {
+        begin_connected();
+        carry_out("start", "far", ROUTED);
+        carry_out(c->latest, "far", ROUTED);
+        record("monitor", "far", .interval = 10000, .rc = c->rc);
+        cib_modify("status", text("<node_state id='far'><lrm id='far'><lrm_resources><lrm_resource id='r'>"
+                                  "<lrm_rsc_op id='r_monitor_10000' call-id='%d'/>"
+                                  "</lrm_resource></lrm_resources></lrm></node_state>",
+                                  c->call_id));
+        cib_is_replaced();
+        assert_int_equal(cib_has(HISTORY "/*[@id='r_monitor_10000']"), c->is_kept);
+    }
+}
+
 /* That host was cut off, and has returned for a moment without knowing that it had lost the connection. */
 static void what_a_fenced_former_host_has_written_is_corrected(void **state)
 {
@@ -293,6 +320,7 @@ int main(void)
         cmocka_unit_test(a_migrating_service_is_not_forgotten_early),
         cmocka_unit_test(the_claim_outlasts_the_history_when_another_partition_takes_the_connection),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
+        cmocka_unit_test(only_a_monitor_that_a_later_stop_has_ended_is_kept),
         cmocka_unit_test(what_a_fenced_former_host_has_written_is_corrected),
         cmocka_unit_test(a_node_is_in_use_until_it_is_known_to_be_empty),
         cmocka_unit_test(a_claim_outlasts_a_forgotten_history),
