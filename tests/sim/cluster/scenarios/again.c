@@ -202,8 +202,8 @@ static bool parameter_changes_during_a_migration(struct world *c)
     return reached(c, "Scheduling again: %s");
 }
 
-/* [migration-without-quorum] The loss interrupts the transition before migrate_from. */
-static bool quorum_is_lost_during_a_migration(struct world *c)
+/* The loss interrupts the transition before migrate_from. */
+static void lose_quorum_during_a_migration(struct world *c)
 {
     struct host *source = host_of(c, "single1"), *target = third(c, source, nullptr);
 
@@ -216,8 +216,24 @@ static bool quorum_is_lost_during_a_migration(struct world *c)
         }
     }
     seconds(c, 60);
+}
+
+/* [migration-without-quorum] */
+static bool quorum_is_lost_during_a_migration(struct world *c)
+{
+    lose_quorum_during_a_migration(c);
     return expect(c, host_of(c, "single1") == nullptr, "the service runs without quorum") &&
            reached(c, "Scheduling again: %s");
+}
+
+static const struct plan moving_or_frozen = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "freeze", .start_s = 15};
+
+static bool cluster_freezes_during_a_migration(struct world *c)
+{
+    lose_quorum_during_a_migration(c);
+    return expect(c, host_of(c, "single1") != nullptr, "the service has stopped") &&
+           expect(c, !has_logged(c, "Scheduling again: %s"), "the DC has decided a second time");
 }
 
 static const struct plan with_remote = {
@@ -257,6 +273,8 @@ const struct scenario again_scenarios[] = {
      "a parameter that changes during a live migration is reloaded on the target"},
     {"again/migration-without-quorum", 1, 4, &moving, quorum_is_lost_during_a_migration,
      "a service that arrives after the loss of quorum is stopped on the target"},
+    {"again/not-when-frozen", 1, 4, &moving_or_frozen, cluster_freezes_during_a_migration,
+     "with no-quorum-policy=freeze, a live migration ends without a second decision"},
     {"again/not-for-old-monitor", 1, 3, &with_remote, node_is_fenced_after_a_stop_on_remote,
      "a monitor that has ended on a remote node does not interrupt the recovery from a fencing"},
     {"again/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
