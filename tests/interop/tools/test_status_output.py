@@ -96,20 +96,27 @@ def main():
         names = [*written_states.STATES, 'generations']
         written = [path for path in every if os.path.basename(path)[:-4] in names]
         states = written + [path for path in every if path not in written][::step]
-        tap.plan(len(FORMS))
+        option_of = {path: SHOWS_MORE.get(os.path.basename(path), '') for path in every}
+        unseen = {path for path in every if option_of[path]}
+        tap.plan(len(FORMS) + 1)
         for tool, form in FORMS:
             bad, details = [], ''
-            for state in states:
+            tried = states + [path for path in every if option_of[path] in form and path not in states]
+            for state in tried:
                 options = of_state(form, state)
                 theirs, ours = (run(command + options, state) for command in commands[tool])
                 if state not in written:
                     theirs, ours = without_version(theirs), without_version(ours)
-                may_add = SHOWS_MORE.get(os.path.basename(state), '') in (None, *form)
+                may_add = option_of[state] in (None, *form)
+                if may_add and theirs != ours:
+                    unseen.discard(state)
                 if not (only_adds(theirs, ours) if may_add else theirs == ours):
                     bad.append(os.path.basename(state))
                     details = details or first_difference(theirs, ours)
-            name = f'{len(states)} states: {tool} {" ".join(form)}'
+            name = f'{len(tried)} states: {tool} {" ".join(form)}'
             tap.report(name, not bad, [details, ' '.join(bad)])
+        tap.report('[instances-shown] Quorate adds lines in each state that may have them', not unseen,
+                   sorted(unseen))
     return tap.finish()
 
 
