@@ -40,26 +40,6 @@ static bool is_unrelated(plan_t *plan, const char *id, struct plays *plays)
     return adds_nothing;
 }
 
-static bool acts_on(plan_t *plan, const struct forecast_service *service, struct plays *plays)
-{
-    return service->changes != CERTAINLY_NOT &&
-           (!plan_changes(plan) || !is_unrelated(plan, service->id, plays));
-}
-
-bool plan_acts_on(plan_t *plan, const char *id)
-{
-    struct plays plays = {};
-    bool acts = false;
-
-    for (guint i = 0; plan->forecast != nullptr && i < plan->forecast->services->len; i++) {
-        const struct forecast_service *service = plan->forecast->services->pdata[i];
-
-        acts = acts || (same_text(service->id, id) && acts_on(plan, service, &plays));
-    }
-    plays_clear(&plays);
-    return acts;
-}
-
 /* A definition can change without any action in the forecast, as with the timeout of a monitor. A command
  * that is repeated changes nothing, and waits for what its first run has begun. */
 GPtrArray *plan_concerns(plan_t *plan)
@@ -79,7 +59,8 @@ GPtrArray *plan_concerns(plan_t *plan)
         const struct forecast_service *service = plan->forecast->services->pdata[i];
         bool is_redefined = service->is_deleted || g_hash_table_contains(redefined, service->id);
 
-        if (is_redefined || acts_on(plan, service, &plays)) {
+        if (is_redefined || (service->changes != CERTAINLY_NOT &&
+                             (!plan_changes(plan) || !is_unrelated(plan, service->id, &plays)))) {
             g_ptr_array_add(ids, (gpointer)service->id);
         }
     }

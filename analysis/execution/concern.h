@@ -8,8 +8,6 @@
  * forecast has an action that would not come without it. They live as long as the plan. To
  * g_ptr_array_unref(). */
 GPtrArray *plan_concerns(plan_t *plan);
-/* Whether the last of those holds for the top-level resource with that id. */
-bool plan_acts_on(plan_t *plan, const char *id);
 
 /* Whether the remainder of a plan does to a service or a node what the confirmed plan did not say. */
 bool plan_is_worse(plan_t *remainder, const plan_t *confirmed);

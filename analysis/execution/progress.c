@@ -112,17 +112,38 @@ static xmlNode *as_scheduled(const progress_t *p, xmlNode *cib, xmlNode **copy)
     return p->plan->input.as_scheduled != NULL ? p->plan->input.as_scheduled(cib, copy) : cib;
 }
 
-bool had_cause(const progress_t *p, const char *service, const char *code)
+static bool is_assigned_to(pe_sched *s, const char *name, const char *node)
+{
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
+
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        if (r->assigned != nullptr && same_name(r->assigned->name, node) && same_text(name_of(s, r), name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool kept_failing_before(const progress_t *p, const struct observed_failure *failure)
 {
     const struct plan_input *input = &p->change->input;
     XML_AUTO xmlNode *copy = nullptr;
     diagnosis_t *d =
         diagnosis_new(&(struct pe_input){.cib = as_scheduled(p, input->cib, &copy), .now = input->now});
-    const struct diagnosis_finding *f = diagnosis_of_resource(d, service);
-    bool had = f != nullptr && finding_has_cause(f, code);
+    const struct diagnosis_finding *f = diagnosis_of_resource(d, failure->service);
+    bool kept_failing = false;
 
+    for (size_t i = 0; f != nullptr && !kept_failing && i < f->n_causes; i++) {
+        const struct diagnosis_cause *cause = &f->causes[i];
+
+        kept_failing = same_text(cause->code, "keeps-failing") &&
+                       same_text(cause->resource, failure->resource) &&
+                       is_assigned_to(d->s, cause->resource, cause->node);
+    }
     diagnosis_free(d);
-    return had;
+    return kept_failing;
 }
 
 void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)

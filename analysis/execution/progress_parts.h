@@ -42,8 +42,9 @@ void add_concern(progress_t *p, const char *id);
 bool is_concerned(const progress_t *p, const pe_rsc *r); /* false for NULL */
 /* Returns whether it is no longer concerned. */
 bool drop_concern(progress_t *p, const char *id);
-/* Whether the service had a cause with that code before the change. */
-bool had_cause(const progress_t *p, const char *service, const char *code);
+/* Whether that primitive kept failing before the change, on the node where it was then. Failures on a former
+ * node do not count, because the move may have cured it. */
+bool kept_failing_before(const progress_t *p, const struct observed_failure *failure);
 
 /* ---- work.c: each text is a sentence on what is awaited, or NULL ---- */
 

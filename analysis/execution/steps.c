@@ -334,8 +334,13 @@ static bool wait_for_end(struct run *run, struct wait *w)
         if (w->look.state == PROGRESS_DONE && now >= w->not_before) {
             return true;
         }
+        if (now >= w->deadline && w->look.state == PROGRESS_DONE) {
+            e->access->say(e->access->arg, "the timeout has come before the dampening of an attribute has "
+                                           "ended, so services may still move");
+            return true;
+        }
         if (now >= w->deadline) {
-            return w->look.may_end || w->look.state == PROGRESS_DONE ||
+            return w->look.may_end ||
                    end_run(run, EXECUTION_TIMED_OUT, "Timed out after %u s. %s", w->limit_s, w->look.text);
         }
         if (!e->access->pause(e->access->arg, MAX(now - began, POLL_US))) {

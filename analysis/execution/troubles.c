@@ -33,17 +33,14 @@ static bool defeats_aim(const progress_t *p, const pe_sched *s, const struct obs
     return aim->kind == AIM_NO_FAILURE && is_of_subject;
 }
 
-/* It kept failing before. The change has only moved or restarted it along with others, or has redefined it
- * without an action, as with a description. */
-static bool is_old_trouble(const progress_t *p, const pe_sched *s, const char *service)
+/* It kept failing before, and the change has only moved or restarted it along with others. */
+static bool is_old_trouble(const progress_t *p, const pe_sched *s, const struct observed_failure *failure)
 {
     const pe_rsc *subject = outer_named(s, plan_step(p->plan, 0)->aim.resource);
-    bool is_subject = subject != nullptr && same_text(subject->id, service);
+    bool is_subject = subject != nullptr && same_text(subject->id, failure->service);
 
-    if (is_subject || !had_cause(p, service, "keeps-failing")) {
-        return false;
-    }
-    return !g_hash_table_contains(p->redefined, service) || !plan_acts_on(p->plan, service);
+    return !is_subject && !g_hash_table_contains(p->redefined, failure->service) &&
+           kept_failing_before(p, failure);
 }
 
 /* Returns a sentence if the failure ends the step. */
@@ -57,7 +54,7 @@ static const char *note_failure(progress_t *p, pe_sched *s, const struct observe
     g_ptr_array_add(p->news, (gpointer)failure->text);
     p->has_setback = true;
     if (p->phase == PHASE_WATCH || count >= SETBACKS_MAX) {
-        if (is_old_trouble(p, s, failure->service) && drop_concern(p, failure->service)) {
+        if (is_old_trouble(p, s, failure) && drop_concern(p, failure->service)) {
             g_ptr_array_add(p->news,
                             (gpointer)plan_text(p->plan,
                                                 "%s kept failing before the change too, so it is not awaited",

@@ -222,9 +222,29 @@ static plan_t *begin(const struct plan_input *input)
     return plan;
 }
 
+static void remove_descriptions(xmlNode *element)
+{
+    xml_unset(element, "description");
+    xml_foreach(child, element, nullptr) {
+        remove_descriptions(child);
+    }
+}
+
+/* A description is only for people, so it defines nothing. */
 static bool differ(const xmlNode *a, const xmlNode *b)
 {
-    return a != nullptr && b != nullptr ? !tree_equal(a, b) : a != b;
+    if (tree_equal(a, b)) {
+        return false;
+    }
+    if (a == nullptr || b == nullptr) {
+        return true;
+    }
+    XML_AUTO xmlNode *plain_a = xml_copy(a);
+    XML_AUTO xmlNode *plain_b = xml_copy(b);
+
+    remove_descriptions(plain_a);
+    remove_descriptions(plain_b);
+    return !tree_equal(plain_a, plain_b);
 }
 
 static bool changes_section(const plan_t *plan, const char *name)

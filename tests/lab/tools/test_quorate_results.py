@@ -162,6 +162,27 @@ class Results(planned.Planned):
         expect(result["taken_back"] is None and "the shop" in self.configuration(), result)
         self.forget_failures()
 
+    def timeout_of_old_trouble(self):
+        """The forecast has no action for it."""
+        def edit(configuration):
+            configuration.find(".//primitive[@id='site']//op[@name='monitor']").set("timeout", "17s")
+
+        node = self.host_of("site")
+        with self.site_crashing():
+            L.wait_until(lambda: self.fail_count("site", node) >= 3, 60, "three failures")
+            result = self.quorate("apply", self.edited(edit), "--stable", "1min", "--yes", status=FAILED)
+        expect('"17s"' not in self.configuration(), result)
+        self.forget_failures()
+
+    def timeout_before_dampening(self):
+        def edit(configuration):
+            configuration.find("resources").append(ET.fromstring(cibs.primitive(
+                "ping", "ocf:pacemaker:ping", {"host_list": "127.0.0.1", "attempts": "1", "dampen": "1h"})))
+
+        said = self.one.out("quorate", "apply", self.edited(edit), "--timeout", "30s", "--yes", "--force")
+        expect("services may still move" in said, said)
+        self.change("undo")
+
     def fail_count(self, name, node):
         return int(self.one.out("crm_failcount", "--query", "--quiet", "--resource", name, "--node", node))
 
@@ -285,6 +306,8 @@ class Results(planned.Planned):
             ("a service that fails within --stable is moved back", self.unstable),
             ("a service that kept failing before takes no standby back", self.old_trouble),
             ("nor does it take its new description back", self.description_of_old_trouble),
+            ("but it does take its new timeout back", self.timeout_of_old_trouble),
+            ("a timeout that ends the wait for a dampening is named", self.timeout_before_dampening),
             ("the way back moves nothing for a service that restarts anyway", self.no_futile_move),
             ("a change stays if a colleague has stopped what its service needs", self.stopped_by_colleague),
             ("the way back keeps a colleague's record for undo", self.record_of_colleague),

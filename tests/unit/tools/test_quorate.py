@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The command quorate on files and shadow copies: forecasts, each refusal, and what it writes. TAP."""
+import itertools
 import os
 import pty
 import re
@@ -414,24 +415,37 @@ def progress_lines():
 
 
 def old_troubles():
-    def version(failures):
-        now = int(time.time())
-        failure = cibs.entry("web", "monitor", call=failures, rc=7, interval=10000, id="web_last_failure_0",
-                             last_rc_change=now)
-        web = cibs.history("web", (failure if failures else "") + cibs.entry("web", "start", call=9))
-        counts = {"fail-count-web#monitor_10000": failures, "last-failure-web#monitor_10000": now}
-        return cibs.cib(NODES[:1], primitive("fs") + WEB, order("fs", "web"),
-                        options={"stonith-enabled": "false"},
-                        running={"alpha": cibs.ran("fs", "start") + web},
-                        transient={"alpha": counts if failures else {}})
+    now = int(time.time())
 
-    def is_given_up(**env):
+    def version(**failures):
+        """The group of db and web runs on alpha. Each keyword is RESOURCE_NODE, with its fail count."""
+        running = {"alpha": cibs.ran("fs", "start"), "beta": ""}
+        counts = {"alpha": {}, "beta": {}}
+        for name, node in itertools.product(("db", "web"), running):
+            count, entries = failures.get(f"{name}_{node}", 0), ""
+            if count:
+                entries = cibs.entry(name, "monitor", call=count, rc=7, interval=10000,
+                                     id=name + "_last_failure_0", last_rc_change=now)
+                counts[node] |= {f"fail-count-{name}#monitor_10000": count,
+                                 f"last-failure-{name}#monitor_10000": now}
+            entries += cibs.entry(name, "start" if node == "alpha" else "stop", call=9)
+            running[node] += cibs.history(name, entries)
+        return cibs.cib(NODES[:2], primitive("fs") + group("g", primitive("db"), WEB),
+                        order("fs", "g") + location("g", "alpha", 100),
+                        options={"stonith-enabled": "false"}, running=running, transient=counts)
+
+    def is_given_up(versions, **env):
         return "kept failing before the change" in subprocess.run(
-            [os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "stop", "fs",
-             *map(version, range(5, 9))], env=os.environ | env, capture_output=True, text=True,
-            check=True).stdout
-    equal("a service that kept failing before the change is not awaited", is_given_up(), True)
-    equal("the way back awaits one that fails since the change", is_given_up(FIRST_CIB=version(0)), False)
+            [os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "stop", "fs", *versions],
+            env=os.environ | env, capture_output=True, text=True, check=True).stdout
+    loop = [version(web_alpha=count) for count in range(5, 9)]
+    equal("a service that kept failing before the change is not awaited", is_given_up(loop), True)
+    equal("the way back awaits one that fails since the change", is_given_up(loop, FIRST_CIB=version()),
+          False)
+    equal("failures on a former node are no excuse",
+          is_given_up([version(web_beta=5, web_alpha=count) for count in range(4)]), False)
+    equal("nor are those of another member",
+          is_given_up([version(web_alpha=5, db_alpha=count) for count in range(4)]), False)
 
 
 def dampening():
