@@ -118,7 +118,8 @@ unit_tests += tests/unit/stonithd/test_client_waits
 tests_unit_stonithd_test_client_waits_LDADD = $(libstonithclient) $(CMOCKA_LIBS)
 tests_unit_stonithd_test_client_waits_LDFLAGS = $(AM_LDFLAGS) \
 	-Wl,--wrap=ipc_connect_within,--wrap=ipc_disconnect,--wrap=ipc_call,--wrap=ipc_send,--wrap=ipc_conn_fd \
-	-Wl,--wrap=ipc_conn_alive,--wrap=ipc_conn_dispatch,--wrap=g_timeout_add_full,--wrap=poll
+	-Wl,--wrap=ipc_conn_alive,--wrap=ipc_conn_dispatch,--wrap=g_timeout_add_full,--wrap=poll \
+	-Wl,--wrap=__poll_chk
 unit_tests += tests/unit/stonithd/test_first_read
 tests_unit_stonithd_test_first_read_SOURCES = tests/unit/stonithd/test_first_read.c stonithd/daemon/fenced_cib.c
 tests_unit_stonithd_test_first_read_LDADD = $(libfencer) $(libcibclient) $(CMOCKA_LIBS)

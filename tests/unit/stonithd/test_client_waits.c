@@ -29,6 +29,8 @@ WRAPS(ipc_conn_alive);
 WRAPS(ipc_conn_dispatch);
 WRAPS(g_timeout_add_full);
 WRAPS(poll);
+/* With _FORTIFY_SOURCE, Clang on Debian 13 calls this in the place of poll(). */
+int own_checked_poll(struct pollfd *input, nfds_t count, int ms, size_t size) __asm__("__wrap___poll_chk");
 
 static const struct course {
     unsigned result_at_s, hangs_at_s, dies_at_s;
@@ -121,6 +123,11 @@ int own_poll(struct pollfd *input, nfds_t count, int ms)
         world.now_s += (unsigned)ms / 1000;
     }
     return input->revents != 0;
+}
+
+int own_checked_poll(struct pollfd *input, nfds_t count, int ms, size_t size)
+{
+    return own_poll(input, count, ms);
 }
 
 static int call(const struct course *course, unsigned options)
