@@ -187,7 +187,10 @@ static enum check_outcome outcome_of(const struct attempt *attempt, CURLcode cod
     if (!attempt->has_socket) {
         return attempt->is_foreign ? CHECK_FOREIGN : CHECK_UNABLE;
     }
-    switch (attempt->body_read > BODY_READ_MAX ? CURLE_OK : code) {
+    /* Many servers end a body with a reset, or without closing TLS first, which libcurl calls an error. */
+    bool has_ended_abruptly = code == CURLE_RECV_ERROR && status >= 200;
+
+    switch (attempt->body_read > BODY_READ_MAX || has_ended_abruptly ? CURLE_OK : code) {
     case CURLE_OK:
         return attempt->is_tcp || (status >= 200 && status < 400) ? CHECK_PASSED : CHECK_BAD_STATUS;
     case CURLE_COULDNT_CONNECT: return CHECK_REFUSED;

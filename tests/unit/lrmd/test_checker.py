@@ -8,6 +8,7 @@ import os
 import shutil
 import socket
 import ssl
+import struct
 import subprocess
 import sys
 import tempfile
@@ -28,7 +29,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
             released.wait()
         elif self.path == "/garbage":
             self.wfile.write(b"+OK\r\n")
-        elif self.path != "/closes":
+        elif self.path not in ("/closes", "/resets"):
             self.send_response(int(self.path[1:4]) if self.path[1:4].isdigit() else 200)
             self.send_header("Location", "/500")
             self.end_headers()
@@ -36,6 +37,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
                 self.wfile.write(b"7 0 200\n")
                 while self.path == "/endless":
                     self.wfile.write(b"x" * 65536)
+        if self.path.endswith("resets"):
+            self.connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            os.close(self.connection.detach())
 
     def log_message(self, *_):
         pass
@@ -89,6 +93,9 @@ def outcomes():
     gives("a closed port", f"http://localhost:{CLOSED}/", REFUSED)
     gives("no answer", PAGE + "/hangs", SILENT, limit_ms=200)
     gives("a closed connection", PAGE + "/closes", BROKEN)
+    gives("a reset", PAGE + "/resets", BROKEN)
+    gives("a reset after the body", PAGE + "/200-resets", PASSED, 200)
+    gives("a reset after an error page", PAGE + "/503-resets", BAD_STATUS, 503)
     gives("another protocol", PAGE + "/garbage", BROKEN)
     gives("a body without an end", PAGE + "/endless", PASSED, 200)
     if shutil.which("openssl"):
