@@ -24,7 +24,7 @@ def database():
 
 
 def compiles(entry):
-    command = entry["arguments"] + ["-fsyntax-only"]
+    command = [word for word in entry["arguments"] if word != "-c"] + ["-fsyntax-only"]
     return subprocess.run(command, cwd=entry["directory"], check=False).returncode == 0
 
 
