@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The oldest toolchain of doc/design/packaging.md, and the newest ones, from conda-forge. Each builds
+# The oldest libraries of doc/design/packaging.md, and the newest toolchains, from conda-forge. Each builds
 # everything without a warning, and runs the unit tests, the recorded states and seeds of both simulators.
 #
 #   test_toolchains.sh [oldest | newest | clang | old-python | knet-2]...       default: all
@@ -18,7 +18,7 @@ export mode=--ports QUORATE_SAMPLE=few PYTHONDONTWRITEBYTECODE=1
 arch=x86_64-linux-gnu
 
 declare -A packages=(
-    [oldest]="gcc_impl_linux-64=16 glib=2.68 libxml2=2.9 python=3.9"
+    [oldest]="glib=2.68 libxml2=2.9 python=3.9"     # conda-forge's GCC 16 needs a newer zlib than these allow
     [newest]="gcc_impl_linux-64>=16 glib libxml2-devel>=2.15 libxslt cmocka>=2"
     [clang]="clang"
     [old-python]="python=3.6.*=*cpython"
@@ -38,8 +38,9 @@ configure() {
     if [ "$name" = clang ]; then
         settings+=("CC=$tools/bin/clang --no-default-config --target=$arch --sysroot=/ --gcc-toolchain=/usr")
     else
-        settings+=("CC=$gcc --sysroot=/ -idirafter /usr/include/$arch -B/usr/lib/$arch"
-            "LDFLAGS=-L$tools/lib -Wl,-rpath,$tools/lib -Wl,-rpath-link,$tools/lib:/usr/lib/$arch"
+        [ "$name" = oldest ] ||
+            settings+=("CC=$gcc --sysroot=/ -idirafter /usr/include/$arch -B/usr/lib/$arch")
+        settings+=("LDFLAGS=-L$tools/lib -Wl,-rpath,$tools/lib -Wl,-rpath-link,$tools/lib:/usr/lib/$arch"
             "PKG_CONFIG_PATH=$tools/lib/pkgconfig" "PYTHON=$tools/bin/python3"
             "LIBS=-liconv")     # its libxml2 brings the iconv.h of GNU libiconv
     fi
