@@ -12,6 +12,7 @@
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/pengine.h"
+#include "tests/unit/in_range.h"
 
 static void well_formed_urls(void **)
 {
@@ -143,7 +144,7 @@ static void the_controller_inherits_as_the_scheduler_does(void **)
             g_free(sets[i]);
         }
     }
-    assert_in_range(with_check, 200, 800);
+    assert_uint_in_range(with_check, 200, 800);
 }
 
 int main(void)

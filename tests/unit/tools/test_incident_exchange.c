@@ -61,7 +61,7 @@ static void start(unsigned node, const char *cluster)
     }
 }
 
-static void stop(unsigned node)
+static void stop_node(unsigned node)
 {
     g_clear_pointer(&peers[node].exchange, exchange_free);
 }
@@ -179,7 +179,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     for (unsigned i = 0; i < NODES; i++) {
-        stop(i);
+        stop_node(i);
         record_free(peers[i].record);
         each_file(i, delete);
         g_rmdir(peers[i].folder);
@@ -190,12 +190,12 @@ static int tear_down(void **state)
 
 static void a_node_that_returns_gets_what_it_has_missed_also_of_a_node_that_has_gone(void **state)
 {
-    stop(0);
+    stop_node(0);
     for (int i = 0; i < 300; i++) {
         record(1 + i % 2, i % 7 == 0 ? "change" : "done", 5000);
     }
     talk();
-    stop(2);
+    stop_node(2);
     start(0, "site");
     talk();
     expect_all_have(300);
@@ -216,7 +216,7 @@ static void a_node_gets_back_what_a_power_cut_has_taken(void **state)
         record(i % 2, "done", 50);
     }
     talk();
-    stop(0);
+    stop_node(0);
     each_file(0, cut_and_fill_with_zeros);
     start(0, "site");
     record(0, "done", 1);
@@ -257,7 +257,7 @@ static void deleted_files_come_back(void **state)
     each_file(0, delete);
     record(0, "done", 1);
     record(0, "done", 1);
-    stop(2);
+    stop_node(2);
     talk();
     start(2, "site");
     talk();
@@ -313,7 +313,7 @@ static void a_node_whose_clock_is_behind_returns_after_its_loss(void **state)
 {
     XML_AUTO xmlNode *begin = xml_new("begin");
 
-    stop(0);
+    stop_node(0);
     record(1, "lost", 1);
     now_ms += 60'000;
     peers[0].clock_error_ms = -3'600'000;
@@ -330,13 +330,13 @@ static void a_node_whose_clock_is_behind_returns_after_its_loss(void **state)
 static void time_passes_in_a_stop_after_a_clock_was_ahead(void **state)
 {
     peers[1].clock_error_ms = 86'400'000;
-    stop(1);
+    stop_node(1);
     start(1, "site");
     talk();
     record(0, "left", 1);
     record_set_ahead(peers[0].record, exchange_ahead(peers[0].exchange, moment_of(0)));
     for (unsigned i = 0; i < NODES; i++) {
-        stop(i);
+        stop_node(i);
     }
     now_ms += 59'000;
     start(0, "site");
@@ -368,11 +368,11 @@ static void all_nodes_delete_the_same_and_changes_push_no_incident_out(void **st
 
 static void another_clusters_files_stay_on_their_node(void **state)
 {
-    stop(0);
+    stop_node(0);
     start(0, "earlier");
     record(0, "lost", 1);
     talk();
-    stop(0);
+    stop_node(0);
     start(0, "site");
     record(1, "done", 1);
     talk();

@@ -1,5 +1,6 @@
 /* When a controller takes a node for fenced (controller.md §4.9). */
 #include "tests/unit/pacemaker/crmd/solo.h"
+#include "tests/unit/in_range.h"
 
 #define notify(...) hear_of_fencing((struct crmd_fence_event){__VA_ARGS__})
 #define OWN_REQUEST .client = "pacemaker-controld.1", .origin = "node1"
@@ -316,7 +317,7 @@ static void the_pause_after_giving_up_doubles_until_a_fencing_succeeds(void **st
         forget();
         request_fencing();
         fencer_answers(CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
-        assert_in_range(solo.timers[CRMD_TIMER_RECHECK], pause_ms - 10000, pause_ms + 10000);
+        assert_uint_in_range(solo.timers[CRMD_TIMER_RECHECK], pause_ms - 10000, pause_ms + 10000);
         pass(solo.timers[CRMD_TIMER_RECHECK] - 1);
     }
     plan("stonith", "node3");
