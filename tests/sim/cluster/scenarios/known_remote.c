@@ -51,6 +51,16 @@ static bool unprobed_replica_loses_connection(struct world *c)
 static const struct plan with_guest = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
 
+static void others_reboot(struct world *c, const struct host *stays, uint64_t boot_us)
+{
+    for (struct host *other = c->host; other < c->host + c->n; other++) {
+        if (other != stays) {
+            host_power_off(other, "power fails");
+            host_power_on(other, boot_us);
+        }
+    }
+}
+
 /* The other nodes fail while Pacemaker is down on the guest's host, so no node keeps the claims. */
 static bool status_is_lost_in_maintenance(struct world *c)
 {
@@ -65,13 +75,33 @@ static bool status_is_lost_in_maintenance(struct world *c)
     seconds(c, 20);
     host_stop_stack(host);
     seconds(c, 30);
-    for (struct host *other = c->host; other < c->host + c->n; other++) {
-        if (other != host) {
-            host_power_off(other, "power fails");
-            host_power_on(other, 5 * SIM_SECOND);
-        }
-    }
+    others_reboot(c, host, 5 * SIM_SECOND);
     host_start_stack(host);
+    seconds(c, 120);
+    return true;
+}
+
+static const struct plan failures_expire = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .failure_timeout = true};
+
+/* A node that starts copies the CIB with the fail count. Its attribute manager is slow, and finds no peer. */
+static bool attribute_managers_do_not_meet(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_fault(KNOWN("remote-count-unknown"));
+    admin_prefer(dc_of(c), "single1", REMOTE_NAME, "100");
+    host_stop_stack(h);
+    seconds(c, 60);
+    service_die(host_find(c, REMOTE_NAME), "single1");
+    seconds(c, 20);
+    host_start_stack(h);
+    while (based_cib(h) == nullptr && !c->sim->failed) {
+        cluster_advance(c, SIM_MS);
+    }
+    daemon_pause(daemon_of(h, ATTRD), c->sim->now + 15 * SIM_SECOND);
+    seconds(c, 5);
+    others_reboot(c, h, 20 * SIM_SECOND);
     seconds(c, 120);
     return true;
 }
@@ -83,5 +113,7 @@ const struct scenario known_remote_scenarios[] = {
      "a container on a remote node is restarted for a claim when its connection's host is lost"},
     {"known/guest-unmet-in-maintenance", 1, 3, &with_guest, status_is_lost_in_maintenance,
      "a guest's service starts elsewhere when all nodes lose the status while its host is in maintenance"},
+    {"known/remote-count-unknown", 1, 3, &failures_expire, attribute_managers_do_not_meet,
+     "a remote node's fail count does not expire if only a new node's CIB manager has copied it"},
     {0},
 };
