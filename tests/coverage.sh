@@ -12,10 +12,10 @@ shift
 . "$top/tests/prepare.sh"
 unset MAKEFLAGS
 
-# need PROGRAM PACKAGE
+# need PROGRAM
 need() {
     command -v "$1" >/dev/null && return
-    echo "make coverage needs the program $1: install the package $2" >&2
+    echo "make coverage needs the program $1" >&2
     exit 1
 }
 
@@ -39,11 +39,16 @@ table_by_folder() {
         END { for (k = 1; k <= count; k++) show(folders[k]); show("total") }'
 }
 
-need gcovr gcovr
-need gcov gcc
+need micromamba
+need gcov
 mkdir -p "$build" && cd "$build" || exit 1
 build=$PWD
 build_log=$build/build.log
+
+# The gcovr of Debian 12 cannot read the counts of GCC 16.
+[ -x gcovr/bin/gcovr ] ||
+    micromamba create -q -y -p "$build/gcovr" --override-channels -c conda-forge "gcovr>=8.3" \
+        >"$build_log" 2>&1 || give_up "could not fetch gcovr"
 
 echo "== Building in $build"
 configure_build "$build" CC=gcc CFLAGS="-Og --coverage" LDFLAGS=--coverage
@@ -59,8 +64,9 @@ status=$?
 echo "== Counting"
 find . -name '*.gcda' -empty -delete
 rm -rf html && mkdir html
-gcovr -j "$(nproc)" --root "$top" --exclude "$top/tests/" --exclude "$build/" --csv files.csv \
-    --html-title Quorate --html-details html/index.html . || exit 1
+# The simulators run some lines more than 2^32 times, which gcovr would take for a fault of gcov.
+gcovr/bin/gcovr -j "$(nproc)" --gcov-suspicious-hits-threshold 0 --root "$top" --exclude "$top/tests/" \
+    --exclude "$build/" --csv files.csv --html-title Quorate --html-details html/index.html . || exit 1
 table_by_folder <files.csv
 echo "The report is $build/html/index.html"
 if [ $status != 0 ]; then

@@ -12,7 +12,7 @@ lint_packages="clang-format-22 clang-tidy-22 python3-clang-22 shellcheck pyflake
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
 full_packages="clang-22 libclang-rt-22-dev chromium chromium-driver groff-base man-db $package_packages"
 long_packages="rpm rpmlint dnf zypper createrepo-c"
-port_packages="gcovr qemu-user valgrind"
+port_packages="qemu-user valgrind"
 
 need_root() {
     if [ "$(id -u)" != 0 ]; then

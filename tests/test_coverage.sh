@@ -4,6 +4,7 @@
 set -u
 . "$(dirname "$0")/lib/tap.sh"
 "$top_srcdir/packaging/find-compiler.sh" gcc >/dev/null || skip_all "gcc is not GCC 16"
+command -v micromamba >/dev/null || skip_all "no micromamba, which fetches gcovr"
 said=$(env -u MAKEFLAGS -u LD_LIBRARY_PATH make -s -C "$top_builddir" coverage 2>&1)
 status=$?
 note "$said"

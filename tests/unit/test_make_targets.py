@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`make compile_commands.json` has a working command for each source, and `make coverage` names the package
+"""`make compile_commands.json` has a working command for each source, and `make coverage` names the program
 that it lacks. tests/test_coverage.sh runs the coverage itself. Speaks TAP."""
 import glob
 import json
@@ -28,12 +28,12 @@ def compiles(entry):
     return subprocess.run(command, cwd=entry["directory"], check=False).returncode == 0
 
 
-def coverage_names_its_package():
+def coverage_names_what_it_lacks():
     with tempfile.TemporaryDirectory() as folder:
         os.symlink(shutil.which("dirname"), os.path.join(folder, "dirname"))
         command = [shutil.which("bash"), os.path.join(SOURCE, "tests/coverage.sh"), folder + "/coverage"]
         done = subprocess.run(command, env={"PATH": folder}, capture_output=True, text=True, check=False)
-    return done.returncode == 1 and "install the package gcovr" in done.stderr
+    return done.returncode == 1 and "needs the program micromamba" in done.stderr
 
 
 def main():
@@ -47,7 +47,7 @@ def main():
                ("each entry names another file, which exists",
                 len(by_name) == len(entries) and all(os.path.isfile(entry["file"]) for entry in entries))]
     results += [(f"the command for {name} works", compiles(by_name[name])) for name in SAMPLES]
-    results.append(("make coverage names a missing package", coverage_names_its_package()))
+    results.append(("make coverage names a missing program", coverage_names_what_it_lacks()))
     for what, ok in results:
         tap.report(what.strip(), ok)
     return tap.finish()
