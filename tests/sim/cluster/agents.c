@@ -314,6 +314,22 @@ static bool has_former_address(const struct agent *a)
     return !same_text(xml_get(xml_find(params, "nvpair", "name", "address"), "value"), a->service->address);
 }
 
+/* Another service with the same values runs here without a start. Its probe takes them for a renamed one's. */
+static bool has_discovered_double(const struct agent *a)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, a->host->services); g_hash_table_iter_next(&iter, NULL, &value);) {
+        const struct service *other = value;
+
+        if (other != a->service && other->is_unannounced && other->address == a->service->address) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int monitor_rc(const struct service *service)
 {
     switch (service->state) {
@@ -369,7 +385,8 @@ static void act(struct agent *a)
     if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
         a->rc = OCF_UNKNOWN_ERROR;
     } else if (overlooks_service(a)) {
-        service->was_overlooked = service->is_unannounced && has_former_address(a);
+        service->was_overlooked =
+            (service->is_unannounced || has_discovered_double(a)) && has_former_address(a);
         a->rc = a->rc != OCF_OK || is(a, "stop") || is(a, "notify") ? a->rc : OCF_NOT_RUNNING;
     } else if (is(a, "migrate_to")) {
         migrate(a);

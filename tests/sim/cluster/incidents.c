@@ -360,6 +360,21 @@ static void check_is_listed(const char *name, struct period outage, void *arg)
 
 /* ---- nodes ---- */
 
+/* A device may act for a request that the cluster has long ended. The cluster then sees only a loss, and its
+ * first request for that node in the incident follows from the loss. */
+static bool follows_stale_request(struct host *reader, const struct host *h, const xmlNode *loss)
+{
+    long long at = event_number(loss, "at"), first_asked = LLONG_MAX;
+
+    xml_foreach(trouble, loss->parent, "trouble") {
+        if (same_text(xml_get(trouble, "kind"), "fenced") && same_text(xml_get(trouble, "node"), h->name)) {
+            first_asked = MIN(first_asked, event_number(trouble, "asked"));
+        }
+    }
+    return first_asked >= at && first_asked != LLONG_MAX &&
+           truth_has_mishap(h, MISHAP_FENCED, period_of(reader, at - NEAR_S, at));
+}
+
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
     const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
@@ -369,7 +384,7 @@ static void check_loss(struct host *reader, const xmlNode *loss)
         return;
     }
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
-    if (!xml_get_true(loss, "incomplete") &&
+    if (!xml_get_true(loss, "incomplete") && !follows_stale_request(reader, h, loss) &&
         !truth_has_mishap(h, MISHAP_LEFT, period_of(reader, at - LATE_S, at + NEAR_S))) {
         refute(reader, loss, "the node was a member until its fencing, if it had one");
     }

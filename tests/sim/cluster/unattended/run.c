@@ -94,6 +94,22 @@ static struct host *quorate_dc(struct world *c)
     return NULL;
 }
 
+/* A node whose daemon keeps ending is pending and unclean by turns, and only one of those shows the cause. */
+static const struct known_fault *cause_of_stall(struct world *c, unsigned comebacks)
+{
+    const struct known_fault *cause = stall_exception(c, quorate_dc(c), comebacks);
+    bool has_crashing_node = false;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        has_crashing_node |= c->host[i].lasting == DAEMON_KEEPS_ENDING;
+    }
+    for (unsigned s = 0; cause == nullptr && has_crashing_node && s < FENCING_S; s++) {
+        seconds(c, 1);
+        cause = stall_exception(c, quorate_dc(c), comebacks);
+    }
+    return cause;
+}
+
 static void judge_stall(struct world *c, const char *kind, const char *missing, unsigned comebacks)
 {
     struct host *dc = quorate_dc(c);
@@ -102,14 +118,13 @@ static void judge_stall(struct world *c, const char *kind, const char *missing, 
         note(dc, "%s waits for the fencing of a remote node that has no device", missing);
         return;
     }
-    const struct known_fault *exception = stall_exception(c, dc, comebacks);
     g_autofree char *faults = lasting_describe(c);
     g_autofree char *text =
         g_strdup_printf("%s is down after %u s; the DC is %s, in %s; faults:%s", missing, recovery_limit_s(c),
                         dc != NULL ? dc->name : "nobody",
                         dc != NULL ? crmd_state_name(controld_core(dc)) : "no state", faults);
 
-    fail_unless_known(c, exception, NULL, "[%s] %s", kind, text);
+    fail_unless_known(c, cause_of_stall(c, comebacks), NULL, "[%s] %s", kind, text);
 }
 
 bool unattended_recovers(struct world *c, const char *kind)
