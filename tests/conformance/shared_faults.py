@@ -54,6 +54,12 @@ CASES = [
      PROBED + "member c; node c crmd=offline join=down -expected; clone cl; primitive db in cl; "
      "db@c start; db@a start",
      "no start db b"),
+    ("[restart-beside-absent-instance]",
+     PROBED + "member c; node a left; attr a maintenance=true; attr c standby=on; clone c1; "
+     "primitive dlm in c1; clone c2 interleave=true; primitive db in c2; clone c3; primitive web in c3; "
+     "dlm@a@b start; db@a@b start; web@a@b start; rsc_order first=c1 then=c2 symmetrical=false; "
+     "rsc_order first=c2 then=c3",
+     "stop web b; no stop db b"),
     ("[migration-without-quorum] only the next decision stops db on the target",
      "cib have-quorum=0; primitive db allow-migrate=true; db@b probe; db@a start, migrate_to to=b; "
      "prefer db b",

@@ -126,6 +126,21 @@ def ring(count, text, drop=None, theirs=(), release="bookworm"):
             raise
 
 
+def split(nodes, *groups):
+    """Each node hears only its group. One command replaces its rules, so that nothing else slips through."""
+    for group in groups:
+        others = ", ".join(f"10.90.0.{node.number}" for node in nodes if node.number not in group)
+        rules = "flush chain inet t in; add rule inet t in ip saddr { %s } drop" % others
+        for number in group:
+            nodes[number - 1].run("nft", rules)
+
+
+def partition(nodes, *groups):
+    split(nodes, *groups)
+    wait_for(f"the partitions {groups}",
+             lambda: all(nodes[number - 1].members() == group for group in groups for number in group))
+
+
 def on_both_stacks(count, text, case):
     if not has_upstream():
         return NO_UPSTREAM

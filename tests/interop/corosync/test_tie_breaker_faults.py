@@ -7,17 +7,7 @@ ONLY in the environment chooses the tests whose functions match it."""
 import sys
 
 from lib.cibs import changed
-from lib.rings import configuration, main, on_both_stacks, wait_for
-
-
-def partition(nodes, *groups):
-    """Each node hears only its group. One command replaces its rules, so that nothing else slips through."""
-    group_of = {number: group for group in groups for number in group}
-    for node in nodes:
-        others = ", ".join(f"10.90.0.{number}" for number in group_of if number not in group_of[node.number])
-        node.run("nft", "flush chain inet t in; add rule inet t in ip saddr { %s } drop" % others)
-    wait_for(f"the partitions {groups}",
-             lambda: all(node.members() == group_of[node.number] for node in nodes))
+from lib.rings import configuration, main, on_both_stacks, partition, wait_for
 
 
 def with_tie_breaker(count, option):

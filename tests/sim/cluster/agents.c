@@ -314,7 +314,8 @@ static bool has_former_address(const struct agent *a)
     return !same_text(xml_get(xml_find(params, "nvpair", "name", "address"), "value"), a->service->address);
 }
 
-/* Another service with the same values runs here without a start. Its probe takes them for a renamed one's. */
+/* Another service runs here without a start. If it has the same values, or only more or fewer, its probe
+ * takes this service's set for that of a renamed resource. */
 static bool has_discovered_double(const struct agent *a)
 {
     GHashTableIter iter;
@@ -322,8 +323,10 @@ static bool has_discovered_double(const struct agent *a)
 
     for (g_hash_table_iter_init(&iter, a->host->services); g_hash_table_iter_next(&iter, NULL, &value);) {
         const struct service *other = value;
+        bool is_alike = other->address == a->service->address || same_text(other->address, "none") ||
+                        same_text(a->service->address, "none");
 
-        if (other != a->service && other->is_unannounced && other->address == a->service->address) {
+        if (other != a->service && (other->is_unannounced || other->half_received) && is_alike) {
             return true;
         }
     }

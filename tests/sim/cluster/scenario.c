@@ -442,6 +442,9 @@ void cluster_begin(struct world *c)
     c->sim->calm = true;
     if (c->plan.token_ms > 0) {
         set_token(c, c->plan.token_ms);
+        if (c->plan.watchdog_s > 0) {   /* rule 4 of doc/guide/watchdog.md */
+            c->plan.watchdog_s += (int)(c->sim->config.consensus / 1000);
+        }
     }
     if (c->plan.device) {
         add_device(c);

@@ -134,6 +134,23 @@ static unit_set bundle_order_while_pending(const struct decision *d, const struc
     return 0;
 }
 
+/* The scheduler takes the clone with the absent instance for one that has yet to start. */
+static unit_set restart_beside_absent_instance(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    bool is_absent = !host_is_remote(copy->host) && !same_text(xml_get(state_of(d, copy), "join"), "member");
+
+    if (!u->interleaved || !is_absent || true_role(copy) == DOWN || !is_unmanaged(d, copy)) {
+        return 0;
+    }
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then == u && order->kind == MANDATORY && !order->symmetrical) {
+            return u->family & ~u->bit;
+        }
+    }
+    return 0;
+}
+
 /* Another instance is promoted, so the clone keeps its role, and a dependent that need not move stays. */
 static unit_set switchover_beneath(const struct decision *d, const struct copy *copy)
 {
@@ -407,6 +424,7 @@ static const struct {
     {KNOWN("any-of-collectives"), any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
     {KNOWN("second-order-ignored"), second_order_ignored, 1U << EARLY_START | 1U << EARLY_STOP, false},
     {KNOWN("bundle-order-while-pending"), bundle_order_while_pending, 1U << EARLY_START, false},
+    {KNOWN("restart-beside-absent-instance"), restart_beside_absent_instance, 1U << NEEDLESS_STOP, false},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
