@@ -190,7 +190,7 @@ enum pass_result graph_pass(struct crmd *c, struct te_graph *graph, int batch_li
 {
     count_states(graph);
     graph->holds_back = false;
-    graph->first_unclaimed = nullptr;
+    jobs_free_places(c, graph);
     for (struct te_synapse *synapse = next_to_try(c, graph, 0); synapse;
          synapse = next_to_try(c, graph, synapse->number)) {
         if (batch_limit > 0 && graph->pending >= (unsigned)batch_limit) {

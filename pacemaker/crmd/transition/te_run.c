@@ -498,16 +498,18 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
         graph->holds_back = true;
         return false;
     }
-    if (!claims_allow(c, action)) {
-        graph->holds_back = true;
-        if (graph->first_unclaimed == nullptr) {
-            graph->first_unclaimed = action;
-        }
-        return false;
+    bool has_place = graph->kept_places == 0 || jobs_have_place(c, graph, action);
+
+    if (claims_allow(c, action)) {
+        return has_place;
     }
-    /* Upstream would have sent that earlier action by now, so it keeps its turn. Otherwise this one could
-     * stop a service whose start is then put off for as long as the earlier action aborts each transition. */
-    return graph->first_unclaimed == nullptr || jobs_leave_room(c, graph, action, graph->first_unclaimed);
+    /* Upstream would send this action now, so it keeps its turn. Otherwise a later one could stop a service
+     * whose start is then put off for as long as this action aborts each transition. */
+    if (has_place) {
+        jobs_keep_place(c, graph, action);
+    }
+    graph->holds_back = true;
+    return false;
 }
 
 char *te_transition_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action)

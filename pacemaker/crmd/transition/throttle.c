@@ -16,6 +16,7 @@ struct throttle_record {
 
 struct node_jobs {
     int jobs, migrations;
+    int kept; /* places of actions that wait for their claim, in this pass */
 };
 
 static const char *mode_name(enum throttle_mode mode)
@@ -284,19 +285,53 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
     return job_allowed(c, graph, action, worker_of(action));
 }
 
-bool jobs_leave_room(struct crmd *c, const struct te_graph *graph, const struct te_action *action,
-                     const struct te_action *other)
+static bool has_free_place(struct crmd *c, const char *node)
+{
+    const struct node_jobs *jobs = node ? jobs_of(c, node) : nullptr;
+
+    return jobs == nullptr || jobs->jobs + jobs->kept < throttle_job_limit(c, node);
+}
+
+/* The second node that works for the action, or NULL. */
+static const char *partner_of(const struct te_action *action)
+{
+    const char *source = te_meta(action, "CRM_meta_migrate_source");
+
+    if (!counts_as_migration(action)) {
+        return nullptr;
+    }
+    return same_text(source, worker_of(action)) ? te_meta(action, "CRM_meta_migrate_target") : source;
+}
+
+bool jobs_have_place(struct crmd *c, const struct te_graph *graph, const struct te_action *action)
 {
     int batch_limit = throttle_batch_limit(c, graph->batch_limit);
+    bool is_batch_full = batch_limit > 0 && graph->pending + graph->kept_places >= (unsigned)batch_limit;
 
-    if (batch_limit > 0 && graph->pending + 1 >= (unsigned)batch_limit) {
-        return false;
+    return !is_batch_full && has_free_place(c, worker_of(action)) && has_free_place(c, partner_of(action));
+}
+
+void jobs_keep_place(struct crmd *c, struct te_graph *graph, const struct te_action *action)
+{
+    const char *const nodes[] = {worker_of(action), partner_of(action)};
+
+    graph->kept_places++;
+    for (size_t i = 0; i < G_N_ELEMENTS(nodes); i++) {
+        if (nodes[i] != nullptr) {
+            jobs_of(c, nodes[i])->kept++;
+        }
     }
-    jobs_add(c, action, 1);
-    bool has_room = jobs_allowed(c, graph, other);
+}
 
-    jobs_add(c, action, -1);
-    return has_room;
+void jobs_free_places(struct crmd *c, struct te_graph *graph)
+{
+    GHashTableIter iter;
+    gpointer jobs;
+
+    graph->kept_places = 0;
+    for (g_hash_table_iter_init(&iter, c->te->jobs); g_hash_table_iter_next(&iter, nullptr, &jobs);) {
+        ((struct node_jobs *)jobs)->kept = 0;
+    }
 }
 
 char *jobs_lane(const struct te_action *action)

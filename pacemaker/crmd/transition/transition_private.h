@@ -62,7 +62,7 @@ struct te_graph {
     char *reason;
     bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
     bool gave_up;    /* a fencing has failed, and is not tried again at once */
-    const struct te_action *first_unclaimed; /* of the actions of this pass that wait for their claim */
+    unsigned kept_places; /* for the actions of this pass that wait for their claim */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;
@@ -182,9 +182,10 @@ int throttle_job_limit(struct crmd *c, const char *node);
 void jobs_add(struct crmd *c, const struct te_action *action, int delta);
 void jobs_reset(struct crmd *c);
 bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_action *action);
-/* Whether the limits would still allow the other action if this one were under way. */
-bool jobs_leave_room(struct crmd *c, const struct te_graph *graph, const struct te_action *action,
-                     const struct te_action *other);
+/* An action that waits for its claim keeps its place under the limits until the next pass. */
+bool jobs_have_place(struct crmd *c, const struct te_graph *graph, const struct te_action *action);
+void jobs_keep_place(struct crmd *c, struct te_graph *graph, const struct te_action *action);
+void jobs_free_places(struct crmd *c, struct te_graph *graph);
 /* A text that is equal for actions of which jobs_allowed() always says the same; the caller frees it. */
 char *jobs_lane(const struct te_action *action);
 

@@ -81,6 +81,33 @@ static void a_start_keeps_its_turn_while_it_waits_for_its_claim(void **state)
     }
 }
 
+/* Upstream would have sent as many of the starts as node3 has places. */
+static void each_waiting_start_keeps_a_place(void **state)
+{
+    static const struct {
+        const char *graph, *action_limit, *stop_on;
+        bool stop_goes_first;
+    } cases[] = {
+        {"batch-limit='2'", "2", "node2", false}, {"batch-limit='3'", "2", "node2", true},
+        {"batch-limit='2'", "1", "node2", true},  {"batch-limit='0'", "2", "node3", false},
+        {"batch-limit='0'", "3", "node3", true},
+    };
+
+    for_each(c, cases) {
+        begin_dc();
+        hear(3, "throttle", text("crm-limit-mode='0' crm-limit-max='%s'", c->action_limit), "");
+        solo.graph_attributes = c->graph;
+        plan("start", "node3");
+        plan("start", "node3", .rsc = "second");
+        plan("stop", c->stop_on, .rsc = "other");
+        hold(WRITE);
+        decide();
+        assert_int_equal(sent("stop"), c->stop_goes_first);
+        answer(0);
+        assert_true(sent("start"));
+    }
+}
+
 static void what_cannot_run_twice_is_not_claimed(void **state)
 {
     static const struct op harmless[] = {
@@ -589,6 +616,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(nothing_is_activated_before_the_cib_has_its_claim),
         cmocka_unit_test(a_start_keeps_its_turn_while_it_waits_for_its_claim),
+        cmocka_unit_test(each_waiting_start_keeps_a_place),
         cmocka_unit_test(what_cannot_run_twice_is_not_claimed),
         cmocka_unit_test(a_claim_that_was_not_stored_starts_nothing),
         cmocka_unit_test(one_claim_does_not_stand_in_for_another_kind),
