@@ -63,6 +63,7 @@ progress_t *progress_new(plan_t *plan, observation_t *observation)
                       .histories = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free),
                       .setbacks = g_hash_table_new(g_str_hash, g_str_equal),
                       .failed = g_hash_table_new(g_str_hash, g_str_equal),
+                      .given_up = g_hash_table_new(g_str_hash, g_str_equal),
                       .unstable = g_hash_table_new(g_str_hash, g_str_equal),
                       .first_own_failure = G_MAXUINT,
                       .troubles = g_array_new(FALSE, FALSE, sizeof(struct progress_trouble)),
@@ -81,8 +82,8 @@ void progress_free(progress_t *p)
     if (p == nullptr) {
         return;
     }
-    GHashTable *const tables[] = {p->concerned, p->expectations, p->places,   p->histories,
-                                  p->setbacks,  p->failed,       p->unstable, p->redefined};
+    GHashTable *const tables[] = {p->concerned, p->expectations, p->places,    p->histories, p->setbacks,
+                                  p->failed,    p->unstable,     p->redefined, p->given_up};
 
     for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
         g_hash_table_unref(tables[i]);
@@ -133,6 +134,8 @@ bool kept_failing_before(const progress_t *p, const struct observed_failure *fai
     diagnosis_t *d =
         diagnosis_new(&(struct pe_input){.cib = as_scheduled(p, input->cib, &copy), .now = input->now});
     const struct diagnosis_finding *f = diagnosis_of_resource(d, failure->service);
+    const pe_rsc *top = pe_rsc_by_id(d->s, failure->service);
+    bool has_instances = top != nullptr && (top->variant == PE_CLONE || top->variant == PE_BUNDLE);
     bool kept_failing = false;
 
     for (size_t i = 0; f != nullptr && !kept_failing && i < f->n_causes; i++) {
@@ -140,6 +143,7 @@ bool kept_failing_before(const progress_t *p, const struct observed_failure *fai
 
         kept_failing = same_text(cause->code, "keeps-failing") &&
                        same_text(cause->resource, failure->resource) &&
+                       (!has_instances || same_name(cause->node, failure->node)) &&
                        is_assigned_to(d->s, cause->resource, cause->node);
     }
     diagnosis_free(d);

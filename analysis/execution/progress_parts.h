@@ -26,6 +26,7 @@ struct progress {
     GHashTable *histories;    /* that a REQUEST_PROBE erases: "NODE RESOURCE" -> its text */
     GHashTable *setbacks;     /* "NODE RESOURCE" -> its failures in this step */
     GHashTable *failed;       /* ids of the services that have had a failure */
+    GHashTable *given_up;     /* those of them that are no longer awaited, as they kept failing before */
     GHashTable *unstable;     /* id -> a sentence on that */
     guint failures_seen;      /* of the observation's */
     guint failures_before;    /* this step */
@@ -43,7 +44,7 @@ bool is_concerned(const progress_t *p, const pe_rsc *r); /* false for NULL */
 /* Returns whether it is no longer concerned. */
 bool drop_concern(progress_t *p, const char *id);
 /* Whether that primitive kept failing before the change, on the node where it was then. Failures on a former
- * node do not count, because the move may have cured it. */
+ * node do not count, because the move may have cured it. Nor do those of another instance. */
 bool kept_failing_before(const progress_t *p, const struct observed_failure *failure);
 
 /* ---- work.c: each text is a sentence on what is awaited, or NULL ---- */

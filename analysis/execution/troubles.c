@@ -39,8 +39,14 @@ static bool is_old_trouble(const progress_t *p, const pe_sched *s, const struct 
     const pe_rsc *subject = outer_named(s, plan_step(p->plan, 0)->aim.resource);
     bool is_subject = subject != nullptr && same_text(subject->id, failure->service);
 
-    return !is_subject && !g_hash_table_contains(p->redefined, failure->service) &&
-           kept_failing_before(p, failure);
+    return !is_subject && !plan_edits_resource(p->plan, failure->service) && kept_failing_before(p, failure);
+}
+
+/* The service is no longer awaited, but its other members and instances were healthy. */
+static bool is_new_beside_old_trouble(const progress_t *p, const pe_sched *s,
+                                      const struct observed_failure *failure)
+{
+    return g_hash_table_contains(p->given_up, failure->service) && !is_old_trouble(p, s, failure);
 }
 
 /* Returns a sentence if the failure ends the step. */
@@ -55,6 +61,7 @@ static const char *note_failure(progress_t *p, pe_sched *s, const struct observe
     p->has_setback = true;
     if (p->phase == PHASE_WATCH || count >= SETBACKS_MAX) {
         if (is_old_trouble(p, s, failure) && drop_concern(p, failure->service)) {
+            g_hash_table_add(p->given_up, (gpointer)failure->service);
             g_ptr_array_add(p->news,
                             (gpointer)plan_text(p->plan,
                                                 "%s kept failing before the change too, so it is not awaited",
@@ -133,7 +140,7 @@ const char *note_failures(progress_t *p, pe_sched *s)
         const struct observed_failure *failure =
             &g_array_index(failures, struct observed_failure, p->failures_seen);
 
-        if (progress_concerns(p, failure->service)) {
+        if (progress_concerns(p, failure->service) || is_new_beside_old_trouble(p, s, failure)) {
             const char *text = note_failure(p, s, failure);
 
             fatal = text_or(fatal, text);

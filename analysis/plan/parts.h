@@ -29,6 +29,8 @@ void plan_note(plan_t *plan, const char *text); /* of plan_text() */
 xmlNode *present_configuration(const plan_t *plan);
 /* Those of them whose definition it changes. To g_hash_table_unref(). */
 GHashTable *plan_redefines(const plan_t *plan);
+/* Whether it changes that top-level resource itself, and not only a default or a template. */
+bool plan_edits_resource(const plan_t *plan, const char *id);
 /* A plan with the steps of the intent and their configurations, but without a forecast and a verdict. */
 plan_t *plan_draft(const struct plan_input *input, const struct intent *intent);
 /* For an intent that has a choice: the usual play of the steps that it has added. To play_free(). */

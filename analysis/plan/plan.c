@@ -278,6 +278,12 @@ GHashTable *plan_redefines(const plan_t *plan)
     return redefined;
 }
 
+bool plan_edits_resource(const plan_t *plan, const char *id)
+{
+    return differ(xml_find(xml_first(present_configuration(plan), "resources"), nullptr, "id", id),
+                  xml_find(xml_first(plan->configuration, "resources"), nullptr, "id", id));
+}
+
 static void foresee_and_judge(plan_t *plan)
 {
     plan->private->redefined = plan_redefines(plan);

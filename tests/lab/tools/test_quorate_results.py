@@ -154,6 +154,8 @@ class Results(planned.Planned):
     def description_of_old_trouble(self):
         def edit(configuration):
             configuration.find(".//primitive[@id='site']").set("description", "the shop")
+            configuration.append(ET.fromstring(
+                "<op_defaults>%s</op_defaults>" % cibs.pairs("meta_attributes", "ops", {"timeout": "100s"})))
 
         node = self.host_of("site")
         with self.site_crashing():
@@ -161,6 +163,7 @@ class Results(planned.Planned):
             result = self.quorate("apply", self.edited(edit), "--stable", "5s", "--yes")
         expect(result["taken_back"] is None and "the shop" in self.configuration(), result)
         self.forget_failures()
+        self.change("undo")
 
     def timeout_of_old_trouble(self):
         """The forecast has no action for it."""
@@ -305,7 +308,7 @@ class Results(planned.Planned):
             ("a failure from which the cluster recovers is named", self.recovered),
             ("a service that fails within --stable is moved back", self.unstable),
             ("a service that kept failing before takes no standby back", self.old_trouble),
-            ("nor does it take its new description back", self.description_of_old_trouble),
+            ("nor does it take a new description or default back", self.description_of_old_trouble),
             ("but it does take its new timeout back", self.timeout_of_old_trouble),
             ("a timeout that ends the wait for a dampening is named", self.timeout_before_dampening),
             ("the way back moves nothing for a service that restarts anyway", self.no_futile_move),

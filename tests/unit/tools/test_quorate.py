@@ -417,8 +417,9 @@ def progress_lines():
 def old_troubles():
     now = int(time.time())
 
-    def version(**failures):
-        """The group of db and web runs on alpha. Each keyword is RESOURCE_NODE, with its fail count."""
+    def version(cloned=False, **failures):
+        """The group of db and web runs on alpha, or cloned on both. Each keyword is RESOURCE_NODE, with its
+        fail count."""
         running = {"alpha": cibs.ran("fs", "start"), "beta": ""}
         counts = {"alpha": {}, "beta": {}}
         for name, node in itertools.product(("db", "web"), running):
@@ -428,16 +429,20 @@ def old_troubles():
                                      id=name + "_last_failure_0", last_rc_change=now)
                 counts[node] |= {f"fail-count-{name}#monitor_10000": count,
                                  f"last-failure-{name}#monitor_10000": now}
-            entries += cibs.entry(name, "start" if node == "alpha" else "stop", call=9)
+            entries += cibs.entry(name, "start" if cloned or node == "alpha" else "stop", call=9)
             running[node] += cibs.history(name, entries)
-        return cibs.cib(NODES[:2], primitive("fs") + group("g", primitive("db"), WEB),
-                        order("fs", "g") + location("g", "alpha", 100),
+        members = (cibs.clone("g", group("pair", primitive("db"), WEB)) if cloned
+                   else group("g", primitive("db"), WEB))
+        return cibs.cib(NODES[:2], primitive("fs") + members, order("fs", "g") + location("g", "alpha", 100),
                         options={"stonith-enabled": "false"}, running=running, transient=counts)
 
-    def is_given_up(versions, **env):
-        return "kept failing before the change" in subprocess.run(
+    def said(versions, **env):
+        return subprocess.run(
             [os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "stop", "fs", *versions],
             env=os.environ | env, capture_output=True, text=True, check=True).stdout
+
+    def is_given_up(versions, **env):
+        return "kept failing before the change" in said(versions, **env)
     loop = [version(web_alpha=count) for count in range(5, 9)]
     equal("a service that kept failing before the change is not awaited", is_given_up(loop), True)
     equal("the way back awaits one that fails since the change", is_given_up(loop, FIRST_CIB=version()),
@@ -446,6 +451,13 @@ def old_troubles():
           is_given_up([version(web_beta=5, web_alpha=count) for count in range(4)]), False)
     equal("nor are those of another member",
           is_given_up([version(web_alpha=5, db_alpha=count) for count in range(4)]), False)
+    equal("the old failures alone fail nothing", "Failed" in said(loop + [version(web_alpha=9)]), False)
+    equal("another member still counts when the group is no longer awaited",
+          "Failed" in said(loop + [version(web_alpha=8, db_alpha=count) for count in range(1, 4)]), True)
+    equal("an instance that kept failing is not awaited",
+          is_given_up([version(True, web_alpha=count) for count in range(5, 9)]), True)
+    equal("it is no excuse for the instance on another node",
+          is_given_up([version(True, web_alpha=5, web_beta=count) for count in range(4)]), False)
 
 
 def dampening():
