@@ -89,6 +89,19 @@ static void add_effect(agents_t *agents, const struct deed *deed, const pe_node 
 
 /* ---- promotion scores ---- */
 
+/* The score of an instance that has just stopped can still be in the CIB. */
+static int highest_on_any_node(pe_sched *present, const char *name)
+{
+    int highest = 0;
+
+    for (uint32_t i = 0; i < present->nodes.n; i++) {
+        const char *value = pe_attr(present->nodes.v[i], name);
+
+        highest = MAX(highest, value != NULL ? score_parse(value, &present->health) : 0);
+    }
+    return highest;
+}
+
 static struct scale scale_of(pe_sched *present, const char *service, const char *name)
 {
     const pe_rsc *r = pe_rsc_by_id(present, service);
@@ -113,7 +126,7 @@ static struct scale scale_of(pe_sched *present, const char *service, const char 
     if (scale.high == 0) {
         return (struct scale){scale.is_used, UNKNOWN_HIGH, UNKNOWN_LOW};
     }
-    scale.high = promoted > 0 ? promoted : scale.high;
+    scale.high = promoted > 0 ? promoted : MAX(scale.high, highest_on_any_node(present, name));
     scale.low = scale.low > 0 ? MIN(scale.low, scale.high) : MAX(scale.high / 2, 1);
     return scale;
 }

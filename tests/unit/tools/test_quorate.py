@@ -37,6 +37,11 @@ def forecasts():
     equal("a switchover takes the highest score",
           where(service(database((10, 3, 7)).plan("switchover", "db"), "db-clone")["after"], "Promoted"),
           ["gamma"])
+    replicas = {node: cibs.ran("db", "start", STATEFUL) for node in NODES[:2]}
+    no_primary = Copy(DB, stickiness=0, settle=False, transient=scores(5, 7, 8),
+                      running=replicas | {"gamma": cibs.ran("db", "stop", STATEFUL)})
+    equal("a new primary also outranks the score that a stopped instance has left",
+          codes(no_primary.plan("switchover", "db", "beta")), [])
     db = service(c.plan("restart", "db-clone", "--all-at-once"), "db-clone")
     equal("after the restart of a clone, its agent decides", (db["outcome"], db["depends_on"]),
           ("restarts", "master-db"))
