@@ -60,8 +60,8 @@ struct te_graph {
     long long connects_until; /* monotonic ms until which connections are made in spite of the abort */
     enum completion completion;
     char *reason;
-    bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
-    bool gave_up;    /* a fencing has failed, and is not tried again at once */
+    bool holds_back;      /* an action of this pass waits for its claim, or for the attribute manager */
+    bool gave_up;         /* a fencing has failed, and is not tried again at once */
     unsigned kept_places; /* for the actions of this pass that wait for their claim */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
