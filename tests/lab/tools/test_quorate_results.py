@@ -166,15 +166,21 @@ class Results(planned.Planned):
         self.change("undo")
 
     def timeout_of_old_trouble(self):
-        """The forecast has no action for it."""
+        """The forecast has no action for it. It must run when the change comes, because a change is taken
+        back only for a service that has worked."""
         def edit(configuration):
             configuration.find(".//primitive[@id='site']//op[@name='monitor']").set("timeout", "17s")
 
         node = self.host_of("site")
         with self.site_crashing():
             L.wait_until(lambda: self.fail_count("site", node) >= 3, 60, "three failures")
-            result = self.quorate("apply", self.edited(edit), "--stable", "1min", "--yes", status=FAILED)
-        expect('"17s"' not in self.configuration(), result)
+        self.wait_services()
+        self.one.run("crm_resource", "--wait")
+        command = planned.Running(self.one, "apply", self.edited(edit), "--stable", "5min", "--yes")
+        L.wait_until(lambda: '"17s"' in self.configuration(), 60, "the change")
+        with self.site_crashing():
+            status, result = command.end()
+        expect(status == FAILED and '"17s"' not in self.configuration(), result)
         self.forget_failures()
 
     def timeout_before_dampening(self):
