@@ -60,6 +60,11 @@ CASES = [
      "dlm@a@b start; db@a@b start; web@a@b start; rsc_order first=c1 then=c2 symmetrical=false; "
      "rsc_order first=c2 then=c3",
      "stop web b; no stop db b"),
+    ("[unfencing-cycle]",
+     "meta fencer provides=unfencing target-role=Started; fencer@a start; attr a #node-unfenced=5; "
+     "primitive db; group g; primitive web in g; rsc_order first=db then=g; db@a probe; db@b probe=0; "
+     "prefer db b; web@a start; primitive app; app@a probe",
+     "no stonith b; no stop db b; no start app a; no start app b"),
     ("[migration-without-quorum] only the next decision stops db on the target",
      "cib have-quorum=0; primitive db allow-migrate=true; db@b probe; db@a start, migrate_to to=b; "
      "prefer db b",

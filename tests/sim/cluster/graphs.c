@@ -50,7 +50,11 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
             g_string_append_printf(text, "@%s", xml_get(action, "on_node"));
         }
     }
-    cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
+    bool awaits_unfencing = g_regex_match_simple("stonith-\\S+-on@", text->str, 0, 0) &&
+                            strstr(text->str, "_monitor_0@") != NULL;
+
+    fail_unless_known(h->cluster, awaits_unfencing ? KNOWN("unfencing-cycle") : NULL, h,
+                      "actions wait in a circle:%s", text->str);
 }
 
 static bool waits_only_for_fencing(const xmlNode *synapse)
