@@ -175,11 +175,21 @@ bool reports_returned_since_request(const struct host *h)
     return last != NULL && last->target == NULL && last->target_returned;
 }
 
+#define LONGEST_DELAY_US (30 * SIM_SECOND)
+
+static bool has_lost_its_owner(const struct operation *op)
+{
+    return op != NULL && op->fenced_at == 0 && op->owner != NULL && op->owner->life != op->owner_life;
+}
+
 bool reports_owner_was_lost(const struct host *h, uint64_t ordered_at)
 {
-    const struct operation *op = last_ordered(h, ordered_at);
+    const struct operation *last = last_ordered(h, ordered_at);
+    /* The order can be for the request before, if the next DC has asked again during the device's delay. */
+    const struct operation *former = last != NULL ? last_ordered(h, last->asked_at - 1) : NULL;
 
-    return op != NULL && op->fenced_at == 0 && op->owner != NULL && op->owner->life != op->owner_life;
+    return has_lost_its_owner(last) ||
+           (has_lost_its_owner(former) && ordered_at - former->asked_at < LONGEST_DELAY_US);
 }
 
 bool reports_request_crossed(const struct host *h, uint64_t ordered_at, uint64_t heard_at)
@@ -402,8 +412,11 @@ void reports_check(struct host *reporter, const xmlNode *notification)
         check_failure(reporter, op, notification);
         return;
     }
+    const char *client = text_or(xml_get(data, "st_clientname"), "");
+
+    /* The target's own fencer relays a request that was made there. */
     if (op->fenced_at == 0 &&
-        g_str_has_prefix(text_or(xml_get(data, "st_clientname"), ""), "stonith_admin")) {
+        (g_str_has_prefix(client, "stonith_admin") || g_str_has_prefix(client, "pacemaker-fenced"))) {
         c->fence->fenced_by_hand_at[op->target->index] = c->sim->now;
     }
     op->fenced_at = c->sim->now;

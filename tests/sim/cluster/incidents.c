@@ -315,6 +315,16 @@ static long long end_of_unnoticed(const xmlNode *item, const xmlNode *hint)
     return end;
 }
 
+/* The service has started in that gap and has run until the outage, so no record shows that it ran. */
+static bool has_started_in(const struct host *reader, const xmlNode *gap, const char *name,
+                           struct period outage)
+{
+    const struct period unrecorded = period_of(reader, event_number(gap, "at"), event_number(gap, "end"));
+
+    return unrecorded.to < outage.from && truth_has_call(NULL, name, "start", true, unrecorded) &&
+           !truth_has_call(NULL, name, "start", true, (struct period){unrecorded.to, outage.from});
+}
+
 static bool is_gap_of(const struct host *reader, const xmlNode *item, const char *name, struct period outage)
 {
     xml_foreach(hint, item, "trouble") {
@@ -327,7 +337,8 @@ static bool is_gap_of(const struct host *reader, const xmlNode *item, const char
         }
     }
     return xml_is(item, "gap") &&
-           overlaps(reader, outage, event_number(item, "at"), event_number(item, "end"));
+           (overlaps(reader, outage, event_number(item, "at"), event_number(item, "end")) ||
+            (event_number(item, "at") > 0 && has_started_in(reader, item, name, outage)));
 }
 
 /* Each outage is listed, or lies in a gap that the list names. */
