@@ -50,8 +50,8 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
             g_string_append_printf(text, "@%s", xml_get(action, "on_node"));
         }
     }
-    bool awaits_unfencing = g_regex_match_simple("stonith-\\S+-on@", text->str, 0, 0) &&
-                            strstr(text->str, "_monitor_0@") != NULL;
+    bool awaits_unfencing =
+        g_regex_match_simple("stonith-\\S+-on@", text->str, 0, 0) && strstr(text->str, "_monitor_0@") != NULL;
 
     fail_unless_known(h->cluster, awaits_unfencing ? KNOWN("unfencing-cycle") : NULL, h,
                       "actions wait in a circle:%s", text->str);
