@@ -81,6 +81,21 @@ static void a_start_keeps_its_turn_while_it_waits_for_its_claim(void **state)
     }
 }
 
+static void a_waiting_migration_keeps_a_place_on_its_target(void **state)
+{
+    begin_dc();
+    hear(3, "throttle", "crm-limit-mode='0' crm-limit-max='1'", "");
+    plan("migrate_to", "node2", .meta = "CRM_meta_migrate_source='node2' " TO_NODE3);
+    plan("stop", "node3", .rsc = "other");
+    hold(WRITE);
+    decide();
+    assert_false(sent("stop"));
+    answer(0);
+    assert_true(sent("migrate_to"));
+    finish(1, OCF_OK);
+    assert_true(sent("stop"));
+}
+
 /* Upstream would have sent as many of the starts as node3 has places. */
 static void each_waiting_start_keeps_a_place(void **state)
 {
@@ -616,6 +631,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(nothing_is_activated_before_the_cib_has_its_claim),
         cmocka_unit_test(a_start_keeps_its_turn_while_it_waits_for_its_claim),
+        cmocka_unit_test(a_waiting_migration_keeps_a_place_on_its_target),
         cmocka_unit_test(each_waiting_start_keeps_a_place),
         cmocka_unit_test(what_cannot_run_twice_is_not_claimed),
         cmocka_unit_test(a_claim_that_was_not_stored_starts_nothing),
